@@ -2,7 +2,13 @@ import process from "node:process";
 import { type CheckCommandOptions, checkManifests } from "../../kubernetes/check/command/check.ts";
 import { renderFix } from "../../kubernetes/check/fix/report.ts";
 import { renderIncidents } from "../../kubernetes/check/render.ts";
-import { renderObjects, renderRisks, renderSummary, renderVerdict } from "../../kubernetes/check/report/summary.ts";
+import {
+  renderObjects,
+  renderRisks,
+  renderSummary,
+  renderUnmet,
+  renderVerdict,
+} from "../../kubernetes/check/report/summary.ts";
 import { displayPath } from "../../os/files.ts";
 import { Progress } from "../../runner/progress.ts";
 import { EXIT, type ExitStatus } from "../exit.ts";
@@ -25,6 +31,6 @@ export async function checkCommand(paths: readonly string[], options: CheckComma
   else stdout.write(renderSummary(result, paint));
   if (fix !== undefined) stdout.write(renderFix(fix, incidents, options.patches, paint));
   if (options.html !== undefined) stdout.write(`Open it in a browser: ${displayPath(options.html)}\n`);
-  stdout.write(renderVerdict(result, paint));
+  stdout.write(renderUnmet(result) + renderVerdict(result, paint));
   return { holds: EXIT.holds, violated: EXIT.violated, unknown: EXIT.undecided }[verdict];
 }

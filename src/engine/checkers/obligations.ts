@@ -229,6 +229,36 @@ export const OBLIGATIONS = {
     unmet: "extent",
     with: (worlds) => `${pluralize(worlds.length, "small world")} unfinished`,
   },
+  "workload/running": {
+    text: "In check, some workload resource has simulated pods.",
+    remedy: "Add the workload resources to the manifests.",
+    unmet: "undecided",
+    sizeMin: "part",
+  },
+  "incident/finished": {
+    text: "In check, each incident that was asked for has a target, and each one with a limit takes place and ends.",
+    remedy: "Remove the obstacle that the report names, or the limit for that incident.",
+    unmet: "undecided",
+    sizeMin: "part",
+  },
+  "limit/measured": {
+    text: "In check, the subject of each limit is measured, with its ports, backends and dependencies.",
+    remedy: "Give the Service a pod, or state that it is optional.",
+    unmet: "undecided",
+    sizeMin: "part",
+  },
+  "limit/certain": {
+    text: "In check, each limit also holds if the guesses about the programs are wrong.",
+    remedy: "State the fact in seatrial.expect, as the report shows.",
+    unmet: "undecided",
+    sizeMin: "part",
+  },
+  "baseline/comparable": {
+    text: "The baseline of check can tell whether each warning is new.",
+    remedy: "Write the baseline again with this release.",
+    unmet: "undecided",
+    sizeMin: "part",
+  },
   "property/can-fail": {
     text: "Each of your conditions fails for some damaged copy of the states that it has seen.",
     remedy: "Correct the condition, so that it rejects a wrong state.",

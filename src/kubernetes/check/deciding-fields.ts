@@ -10,7 +10,7 @@ import { OUT_OF_SERVICE_TAINT, UNREACHABLE_TAINT } from "../../../models/machine
 import { podSpecOf } from "../cluster/manifests/index.ts";
 import { surgesInRollouts } from "./application/guesses/replication.ts";
 import type { Program } from "./application/index.ts";
-import { containersOf, podLabelsOf } from "./application/selection.ts";
+import { containersOf, fieldOfContainer, isUnprobed, podLabelsOf } from "./application/selection.ts";
 import type { Incident } from "./incidents.ts";
 import { SILENT_NODES } from "./phases.ts";
 import type { ChangeKind, WorkloadFigures } from "./result.ts";
@@ -105,10 +105,14 @@ export function causeOf(incident: Incident, object: KubeObject, figures: Figures
   // replaced.
   const stuck = isDown && wanted > 1 && !isPlanned ? null : whyNotReplaced(object, figures, isSilent, seen);
   if (stuck !== null) return stuck;
+  const { majority = 1, members } = seen.program?.quorum?.value ?? {};
+  if (seen.wasOutvoted === true && wanted > 1 && majority === members)
+    return cause("spec.replicas", `: ${wanted} (its quorum needs every member)`, "run three members");
   // Without a probe, a StatefulSet stops the next member before the last one is back.
-  const hasSpare = wanted > (seen.program?.quorum?.value.majority ?? 1);
-  if (isRolled && object.kind === "StatefulSet" && hasSpare && ofRequests.decidingField?.endsWith(".readinessProbe"))
-    return ofRequests;
+  if (isRolled && object.kind === "StatefulSet" && wanted > majority) {
+    if (isDown && isUnprobed(containersOf(object)[seen.serving ?? 0]!)) return missingProbe(object, seen);
+    if (ofRequests.decidingField?.endsWith(".readinessProbe")) return ofRequests;
+  }
   // In a pair, the other incident is the cause if the rollout keeps every old pod until its successor is ready.
   const isOfRollout = isRolled && (parts.length === 1 || !keepsOldPods(object, wanted));
   if (isOfRollout && (isDown || ofRequests === NONE)) return decidingRollout(object, wanted);
@@ -123,8 +127,6 @@ export function causeOf(incident: Incident, object: KubeObject, figures: Figures
         : "run two or more replicas on different nodes, with a PodDisruptionBudget",
     );
   }
-  if (seen.wasOutvoted === true && seen.program?.quorum?.value.majority === seen.program?.quorum?.value.members)
-    return cause("spec.replicas", `: ${wanted} (its quorum needs every member)`, "run three members");
   if (isDown && isDrained && seen.hasBudget !== true)
     return cause(
       "spec.selector",
@@ -245,26 +247,29 @@ function claimFieldOf(object: KubeObject, claim: string): string {
  * Returns the container field that makes requests fail although other pods are ready, with a suggested fix. It is
  * either the readiness probe or the preStop hook.
  */
-function whyRequestsFail(object: KubeObject, isRolled: boolean, { program, serving = 0 }: Observations): Cause {
-  const field = `${object.kind === "Pod" ? "spec" : TEMPLATE}.containers[${serving}]`;
+function whyRequestsFail(object: KubeObject, isRolled: boolean, seen: Observations): Cause {
+  const { program, serving = 0 } = seen;
   const container = containersOf(object)[serving]!;
-  const isUnprobed = (container.readinessProbe ?? container.startupProbe) === undefined;
   const pauses = pausesBeforeStop(container, program);
-  if (isUnprobed && ((program?.start?.value.seconds ?? 0) > 1 || (isRolled && pauses)))
-    return cause(
-      `${field}.readinessProbe`,
-      " (a pod gets requests before its program listens)",
-      "add a readiness probe",
-      "readiness",
-    );
-  const hook = `${field}.lifecycle.preStop`;
+  if (isUnprobed(container) && ((program?.start?.value.seconds ?? 0) > 1 || (isRolled && pauses)))
+    return missingProbe(object, seen);
+  const hook = `${fieldOfContainer(object, container)}.lifecycle.preStop`;
   const stopped = " (a pod still gets requests after its program has stopped)";
   if (pauses)
     return cause(hook, stopped, "let it sleep longer before SIGTERM, within terminationGracePeriodSeconds", "preStop");
   const remedy = "add a preStop hook that sleeps for some seconds";
-  return isUnprobed
+  return isUnprobed(container)
     ? cause(hook, `${stopped}, and no readinessProbe`, `${remedy}, and add a readiness probe`, "preStop", "readiness")
     : cause(hook, stopped, remedy, "preStop");
+}
+
+function missingProbe(object: KubeObject, { serving = 0 }: Observations): Cause {
+  return cause(
+    `${fieldOfContainer(object, containersOf(object)[serving]!)}.readinessProbe`,
+    " (a pod gets requests before its program listens)",
+    "add a readiness probe",
+    "readiness",
+  );
 }
 
 /** Whether a container has a preStop hook, or goes on answering after SIGTERM. */

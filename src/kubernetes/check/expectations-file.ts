@@ -4,13 +4,14 @@ import { parseSeconds } from "../../../models/kernel/duration.ts";
 import { isObject } from "../../../models/kernel/index.ts";
 import type { ValidationError } from "../../engine/harness/suite/schema.ts";
 import { didYouMean } from "../../engine/narration/nearest.ts";
+import { groupBy } from "../../engine/simulator/collections.ts";
 import { displayPath } from "../../os/files.ts";
 import { readInput } from "../../os/input-size.ts";
 import { SourceDocument } from "../../runner/loader/document.ts";
 import { UsageError } from "../../runner/loader/usage-error.ts";
-import type { ObjectName } from "../cluster/driver/names.ts";
 import type { Statement } from "./application/index.ts";
 import {
+  type Described,
   isStatedKey,
   isWorkloadName,
   LIMITS_OF_WORKLOADS,
@@ -54,7 +55,13 @@ export function loadExpectations(
   known: Known,
 ): readonly Expectation[] {
   const { documents, isComplete } = documentsFor(paths, files, named);
-  return documents.flatMap((document) => expectationsIn(document, known, isComplete));
+  const expectations = documents.flatMap((document) => expectationsIn(document, known, isComplete));
+  assertConsistent(
+    expectations,
+    ({ service, incident, figure }) => `${service} ${incident} ${figure}`,
+    ({ most }) => most,
+  );
+  return expectations;
 }
 
 /**
@@ -65,10 +72,48 @@ export function loadStatements(
   paths: readonly string[],
   files: readonly string[],
   named: string | undefined,
-  objects: readonly ObjectName[],
+  objects: readonly Described[],
 ): readonly Statement[] {
   const { documents, isComplete } = documentsFor(paths, files, named);
-  return documents.flatMap((document) => statementsIn(document, objects, isComplete));
+  const statements = documents.flatMap((document) => statementsIn(document, objects, isComplete));
+  assertConsistent(
+    statements,
+    ({ subject, key }) => `${subject} ${key}`,
+    ({ value }) => value,
+  );
+  return statements;
+}
+
+/** @throws UsageError if two entries give one thing different values, because one of them would have no effect */
+function assertConsistent<T extends { readonly from: string }>(
+  entries: readonly T[],
+  keyOf: (entry: T) => string,
+  valueIn: (entry: T) => unknown,
+): void {
+  for (const [first, ...others] of groupBy(entries, keyOf).values()) {
+    const other = others.find((one) => String(valueIn(one)) !== String(valueIn(first!)));
+    if (other !== undefined)
+      throw new UsageError(`${other.from}: contradicts ${first!.from}: expected only one of the two values`);
+  }
+}
+
+/**
+ * Splits a file before each name that it has already used, because YAML allows a key only once. A line from the report
+ * can then be appended to any file. Each part keeps its line numbers.
+ */
+function splitAtRepeatedNames(text: string): readonly string[] {
+  const parts: string[][] = [[]];
+  const names = new Set<string>();
+  for (const [i, line] of text.split("\n").entries()) {
+    const name = /^["']?([\w*][^"':#]*)["']?:(\s|$)/.exec(line)?.[1];
+    if (name !== undefined && names.has(name)) {
+      parts.push(Array(i).fill(""));
+      names.clear();
+    }
+    if (name !== undefined) names.add(name);
+    parts.at(-1)!.push(line);
+  }
+  return parts.map((lines) => lines.join("\n"));
 }
 
 /**
@@ -80,8 +125,8 @@ function documentsFor(paths: readonly string[], files: readonly string[], named:
   const near = new Set([...folders, ...files.filter((file) => file !== "-").map(dirname)]);
   const found = [...near].map((folder) => join(folder, EXPECTATIONS_FILE)).filter((file) => existsSync(file));
   return {
-    documents: (named === undefined ? found : [named]).map(
-      (file) => new SourceDocument(displayPath(file), textOf(file)),
+    documents: (named === undefined ? found : [named]).flatMap((file) =>
+      splitAtRepeatedNames(textOf(file)).map((text) => new SourceDocument(displayPath(file), text)),
     ),
     isComplete: named !== undefined || folders.length === paths.length,
   };
@@ -106,7 +151,11 @@ function expectationsIn(document: SourceDocument, known: Known, isComplete: bool
     reject([], "expected services with what is expected of each, such as shop/web: { outage: 30s }");
   for (const [name, value] of entriesOf(document.value)) {
     const isWorkload = isWorkloadName(name);
-    const service = isWorkload ? withNamespace(name) : name === "*" || name.includes("/") ? name : `default/${name}`;
+    const service = name.includes(" ")
+      ? withNamespace(name)
+      : name === "*" || name.includes("/")
+        ? name
+        : `default/${name}`;
     // An unknown workload is rejected with the statements.
     if (!isWorkload && service !== "*" && isComplete && !known.services.includes(service))
       reject([name], `there is no Service ${service}${didYouMean(service, known.services)}`);

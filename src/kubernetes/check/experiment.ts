@@ -1,5 +1,5 @@
 import type { Deployment, EndpointSlice, KubeObject } from "../../../models/machinery/kinds/index.ts";
-import { controllerOf } from "../../../models/machinery/meta.ts";
+import { controllerOf, isDeleting } from "../../../models/machinery/meta.ts";
 import { isPodReady } from "../../../models/machinery/pods.ts";
 import { attachedDisks, diskOnOtherNode } from "../cluster/driver/disks.ts";
 import { hasBackends } from "../cluster/driver/ingress.ts";
@@ -69,7 +69,7 @@ export function subjectsToMeasure(
   );
   return {
     services,
-    ports: new Map(services.map((one) => [one, measuredPortsOf(one, reach)])),
+    ports: new Map(services.map((one) => [one, measuredPortsOf(one, reach, application)])),
     workloads: objects
       .filter((object) => SERVING_KINDS.includes(object.kind) && isRunning.has(displayNameOf(object)))
       .map((object) => {
@@ -174,6 +174,7 @@ export function runExperiment(
       : blocked.map((one) => (rejection === undefined ? one : { ...one, reason: rejection.reason, waitsFor: "node" })),
     timeline: timeline.moments,
     ...(isCutShort ? { cutShortBecause: `for ${displayNameOf(rejection!.object)}, ${rejection!.reason}` } : {}),
+    ...(hasMissed(steady, trial, incident, target) && { hasMissed: true }),
     ...(recorder === null ? {} : { film: recorder.film((trial.nowMs - start) / 1000) }),
   };
   if (!SILENT_NODES.includes(incident.name)) return result;
@@ -198,6 +199,14 @@ function hasStalled(steady: Trial, trial: Trial, { workload, parts }: IncidentTa
   if (parts !== undefined || workload === null || displayName(workload) !== displayNameOf(object)) return false;
   const old = new Set(admittedPodsOf(steady, object).map(({ metadata }) => metadata.uid));
   return admittedPodsOf(trial, object).every(({ metadata }) => old.has(metadata.uid));
+}
+
+/** Whether an incident that should replace pods of a workload has left all of them in place. */
+function hasMissed(steady: Trial, trial: Trial, { name, pair }: Incident, target: IncidentTarget): boolean {
+  if (pair !== undefined) return pair.some((one, i) => hasMissed(steady, trial, one, target.parts![i]!));
+  if (target.workload === null || name === "rollout-broken") return false;
+  const kept = new Set(trial.pods.flatMap((pod) => (isDeleting(pod) ? [] : pod.metadata.uid)));
+  return podsOf(steady, target.workload).every(({ metadata }) => kept.has(metadata.uid));
 }
 
 function statusesOf(trial: Trial, services: readonly EntryPoint[], shares: readonly number[]): readonly Status[] {

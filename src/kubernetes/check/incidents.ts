@@ -179,18 +179,24 @@ function podsWithOwnService(steady: Trial, pods: readonly Pod[]): readonly Pod[]
 /**
  * Returns a copy of the target for each distinct pod that the incident can delete, or else the target itself. A pod is
  * distinct if it has its own Service. In a pair, it also matters whether the other incident hits the pod's node.
+ *
+ * @param deleted the pod that the other incident of a pair deletes
  */
 export function podChoicesOf(
   { name, pair }: Incident,
   target: IncidentTarget,
   steady: Trial,
   nodes = target.nodes,
+  deleted?: string,
 ): readonly IncidentTarget[] {
   if (pair !== undefined) {
-    const [firsts, seconds] = pair.map((one, i) => podChoicesOf(one, target.parts![i]!, steady, nodes));
-    return firsts!.flatMap((first) => seconds!.map((second) => ({ ...target, parts: [first, second] })));
+    const choicesOf = (i: number, pod?: string) => podChoicesOf(pair[i]!, target.parts![i]!, steady, nodes, pod);
+    return choicesOf(0).flatMap((first) =>
+      choicesOf(1, first.pod).map((second) => ({ ...target, parts: [first, second] })),
+    );
   }
-  const pods = name === "pod-killed" ? podsOf(steady, target.workload!) : [];
+  const all = name === "pod-killed" ? podsOf(steady, target.workload!) : [];
+  const pods = all.filter(({ metadata }) => metadata.name !== deleted);
   if (pods.length === 0) return [target];
   const distinct = podsWithOwnService(steady, pods);
   const groups = groupBy(pods, (pod) => `${distinct.indexOf(pod)} ${nodes.includes(pod.spec.nodeName ?? "")}`);

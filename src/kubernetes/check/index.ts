@@ -4,9 +4,9 @@ import { UsageError } from "../../runner/loader/usage-error.ts";
 import { attachedDisks } from "../cluster/driver/disks.ts";
 import { displayName, displayNameOf } from "../cluster/driver/names.ts";
 import { PODS_MAX, totalDesiredPods } from "../cluster/driver/sizing.ts";
-import { podsOf } from "../cluster/driver/workloads.ts";
+import { podsByWorkload, podsOf } from "../cluster/driver/workloads.ts";
 import { type Manifests, podSpecOf } from "../cluster/manifests/index.ts";
-import { applicationOf, type DescribedManifests } from "./application/index.ts";
+import { type Application, applicationOf, type DescribedManifests, withPodCounts } from "./application/index.ts";
 import { setupOf } from "./application/simulation.ts";
 import { installManifests } from "./apply-manifests.ts";
 import { avoidingDiskNodes } from "./disk-moves.ts";
@@ -33,7 +33,13 @@ export function applyManifests(manifests: CheckManifests & DescribedManifests, n
   const loaded = steady.loaded.map(
     (one): LoadedObject => (registered.has(displayName(one)) ? { ...one, state: "running", reason: "" } : one),
   );
-  return { ...steady, loaded, application };
+  return withApplication({ ...steady, loaded }, application);
+}
+
+/** Gives a steady state its model of the programs. The model must have the timings with which the state was reached. */
+export function withApplication(steady: SteadyState, application: Application): ModelledState {
+  const pods = podsByWorkload(steady.trial);
+  return { ...steady, application: withPodCounts(application, (workload) => pods.get(workload)?.length ?? 0) };
 }
 
 /** @throws UsageError if the objects ask for more pods than a simulated cluster may have */

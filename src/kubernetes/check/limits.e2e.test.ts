@@ -2,8 +2,7 @@ import { writeFileSync } from "node:fs";
 import { expect, onTestFinished, test } from "vitest";
 import { app, check, nodesIn } from "../../../test/check.ts";
 import { Reports } from "../../../test/cli.ts";
-import { doubtfulLimits, problemsIn } from "./problems.ts";
-import { decideCheck } from "./report/gate.ts";
+import { problemsIn } from "./problems.ts";
 import { risksIn } from "./report/risks.ts";
 import { renderSummary } from "./report/summary.ts";
 import { scopeInWords } from "./report/wording.ts";
@@ -77,11 +76,9 @@ test("a limit for all Services is undecided if there are only workers, unless so
   writeFileSync(reports.at("base.json"), JSON.stringify(result));
   const compared = { incidents: options.incidents, baseline: reports.at("base.json") };
   expect((await check(objects, compared, expecting("*: { recovered: 1s }"))).result.verdict).toBe("unknown");
-  const given = { limited: [], hasWorkloads: true, generalLimits: limit(30) };
-  const withoutWorkers = { ...result, incidents: result.incidents.map((one) => ({ ...one, workloads: [] })) };
-  expect(decideCheck(withoutWorkers, { ...given, baseline: result }).verdict).toBe("unknown");
-  expect(decideCheck(result, { ...given, baseline: result }).verdict).toBe("holds");
-  expect(decideCheck(result, { ...given, baseline: asReleased(result) }).verdict).toBe("unknown");
+  expect((await check(objects, { ...compared, maxOutage: 30 })).result.verdict).toBe("holds");
+  writeFileSync(compared.baseline, JSON.stringify(asReleased(result)));
+  expect((await check(objects, { ...compared, maxOutage: 30 })).result.verdict).toBe("unknown");
 });
 
 test("a workload can have a limit, and is compared with a baseline that has measured it", async () => {
@@ -120,11 +117,19 @@ test("a limit that holds only without a likely dependency is undecided, and that
   ];
   const { result } = await check(objects, RESTART, expecting("site: { outage: 60s }"));
   expect(result.verdict).toBe("unknown");
-  expect(result.gate!.undecided).toMatch(/^Service default\/site .* because of Deployment default\/pooler/);
+  expect(result.gate!.undecided).toMatch(/needs default\/pooler .* Service default\/site exceeds its limit/);
   expect(result.risks!.filter(({ id }) => id === "downtime").map(({ name }) => name)).toEqual(["pooler", "viewer"]);
-  expect(doubtfulLimits(result.incidents, limit(600), null)).toEqual([]);
-  for (const baseline of [result, asReleased(result)])
-    expect(doubtfulLimits(result.incidents, limit(60), baseline)).toEqual([]);
+  const reports = new Reports();
+  onTestFinished(() => reports.remove());
+  for (const baseline of [result, asReleased(result)]) {
+    writeFileSync(reports.at("base.json"), JSON.stringify(baseline));
+    const compared = await check(
+      objects,
+      { ...RESTART, baseline: reports.at("base.json") },
+      expecting("site: { outage: 60s }"),
+    );
+    expect(compared.result.verdict).toBe("holds");
+  }
   const stated = await check(objects, RESTART, expecting("site: { outage: 60s }\nDeployment site: { needs: [] }"));
   expect(stated.result.verdict).toBe("holds");
 });

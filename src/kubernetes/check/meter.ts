@@ -19,7 +19,7 @@ import { failuresOf } from "./worst.ts";
 export interface MeasuredSubjects {
   /** The Services and Ingresses that are measured. */
   readonly services: readonly EntryPoint[];
-  /** The names of the ports on which each Service is measured. The default is its first port. */
+  /** The ports or backends on which each entry point is measured. The default is the first port, or all backends. */
   readonly ports?: ReadonlyMap<EntryPoint, readonly string[]>;
   readonly workloads: readonly { readonly object: KubeObject; readonly name: ObjectName; readonly wanted: number }[];
   /**

@@ -5,9 +5,8 @@ import { isDeleting } from "../../../models/machinery/meta.ts";
 import { matchesLabels, selectorOf } from "../../../models/machinery/selectors.ts";
 import { attachedDisks, diskOnOtherNode } from "../cluster/driver/disks.ts";
 import { displayName, displayNameOf } from "../cluster/driver/names.ts";
-import { clientPortsOf } from "./application/guesses/service-roles.ts";
 import type { Application } from "./application/index.ts";
-import { containersOf, podLabelsOf, servingIndexOf } from "./application/selection.ts";
+import { containersOf, podLabelsOf } from "./application/selection.ts";
 import { type Observations, pausesBeforeStop } from "./deciding-fields.ts";
 import type { MeasuredSubjects, OutageMeter } from "./meter.ts";
 import type { ServiceFigures } from "./result.ts";
@@ -100,16 +99,10 @@ export function budgetOf(trial: Trial, workload: KubeObject): PodDisruptionBudge
     );
 }
 
-/**
- * The index of the container that gets the requests to the workload's first Service, or else 0. Of several, one that
- * stops without a pause is the likeliest to drop requests.
- */
+/** The index of the container that gets the requests. Of several, one that stops without a pause is the likeliest to drop them. */
 function servingContainerOf(workload: KubeObject, application: Application | undefined): number {
-  const provider = [...(application?.providers.values() ?? [])].find(({ workloads }) => workloads.includes(workload));
-  if (provider === undefined) return 0;
-  const { service } = provider;
   const program = application?.programs.get(displayNameOf(workload));
-  const indexes = clientPortsOf(service).map((port) => servingIndexOf(workload, service, port));
-  const abrupt = indexes.find((i) => !pausesBeforeStop(containersOf(workload)[i]!, program));
-  return abrupt ?? indexes[0] ?? servingIndexOf(workload, service);
+  const containers = containersOf(workload);
+  const indexes = (program?.servers ?? []).map((server) => containers.findIndex(({ name }) => name === server));
+  return indexes.find((i) => !pausesBeforeStop(containers[i]!, program)) ?? indexes[0] ?? 0;
 }

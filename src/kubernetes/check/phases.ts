@@ -76,6 +76,7 @@ export function worstOfPhases(results: readonly IncidentResult[]): IncidentResul
   return {
     ...(results.find(({ blocked }) => blocked.length > worst.blocked.length) ?? worst),
     ...(cutShortBecause === undefined ? {} : { cutShortBecause }),
+    ...(results.some(({ hasMissed }) => hasMissed) && { hasMissed: true }),
     services: worst.services.map((figures, i) => {
       const all = results.map(({ services }) => services[i]!);
       const outages = all.map(({ outageSeconds }) => outageSeconds);

@@ -15,7 +15,6 @@ import type { CheckProblem, CheckResult, Finding, IncidentResult, ServiceFigures
 import {
   allPeaksOf,
   isSilentForever,
-  likelyCausesOf,
   likelyFiguresOf,
   type PeakFigures,
   peaksOf,
@@ -110,29 +109,44 @@ function isJudged({ incident }: IncidentResult, baseline: CheckResult | null): b
   );
 }
 
-/** Returns the limits that are exceeded if the likely dependencies are real, each with the workloads at fault. */
-export function doubtfulLimits(
-  incidents: readonly IncidentResult[],
+/** A limit that one run exceeds. */
+export interface ExceededLimit extends CheckProblem {
+  /** The display names of the workloads at fault. */
+  readonly causes: readonly string[];
+}
+
+/** Returns the limits that a run exceeds, except those that the baseline did not keep either. */
+export function limitsExceededIn(
+  result: IncidentResult,
   expectations: readonly Expectation[],
   baseline: CheckResult | null,
-): readonly CheckProblem[] {
-  const earlier = baseline?.incidents ?? [];
-  const likelyPeaksOf = (results: readonly IncidentResult[]) =>
-    peaksOf(results.map((result) => ({ ...result, services: result.services.map(likelyFiguresOf) })));
-  const known = new Map(likelyPeaksOf(earlier).map((peak) => [keyOf(peak), peak]));
-  return likelyPeaksOf(incidents.filter((result) => isJudged(result, baseline))).flatMap((peak) => {
-    const causes = figuresBehind(peak, incidents).flatMap(likelyCausesOf);
-    // An earlier release has no figure for such a dependency, but names it.
-    const accepted =
+): readonly ExceededLimit[] {
+  if (!isJudged(result, baseline)) return [];
+  const earlier = (baseline?.incidents ?? []).filter(({ incident }) => incident === result.incident);
+  const known = allPeaksOf(earlier.map((one) => ({ ...one, services: one.services.map(likelyFiguresOf) })));
+  return allPeaksOf([result]).flatMap((peak) => {
+    const causes = peak.workload ? [peak.service] : (figuresBehind(peak, [result])[0]!.causedBy ?? []).map(displayName);
+    // An earlier release has no figure for a likely dependency, but names it.
+    const named =
       baseline?.revision === undefined ? figuresBehind(peak, earlier).flatMap((one) => one.perhapsCausedBy ?? []) : [];
-    if (causes.length > 0 && causes.every((name) => accepted.map(displayName).includes(name))) return [];
-    const because = causes.length === 0 ? "" : `, because of ${joinNames([...new Set(causes)], 2)}`;
+    if (named.some((one) => causes.includes(displayName(one)))) return [];
+    const before = known.find(({ service }) => service === peak.service);
     return FIGURES.flatMap((figure) => {
       const limit = limitOf(expectations, peak, figure);
-      const before = baseline === null ? null : (known.get(keyOf(peak))?.[figure] ?? "unmeasured");
-      return limit === null ? [] : problemOf(peak, figure, limit, before);
-    }).map((problem) => ({ ...problem, text: problem.text + because }));
+      return limit === null || (before?.[figure] ?? 0) > limit.most ? [] : problemOf(peak, figure, limit, null);
+    }).map((problem) => ({ ...problem, causes }));
   });
+}
+
+/** Returns the finite limits of a service or workload in an incident. */
+export function limitsFor(
+  expectations: readonly Expectation[],
+  service: string,
+  incident: string,
+): readonly Expectation[] {
+  return FIGURES.flatMap((figure) => expectationFor(expectations, service, incident, figure) ?? []).filter(
+    (limit) => Number.isFinite(limit.most) && !(isWorkloadName(service) && limit.service === "*"),
+  );
 }
 
 /**
@@ -143,8 +157,8 @@ export function limitedServices(
   incidents: readonly IncidentResult[],
   expectations: readonly Expectation[],
 ): readonly string[] {
-  const limited = allPeaksOf(incidents).filter((peak) =>
-    FIGURES.some((figure) => Number.isFinite(limitOf(expectations, peak, figure)?.most)),
+  const limited = allPeaksOf(incidents).filter(
+    ({ service, incident }) => limitsFor(expectations, service, incident).length > 0,
   );
   return [...new Set(limited.map(({ service }) => service))];
 }
@@ -306,7 +320,9 @@ function unmeasured(
 ): readonly CheckProblem[] {
   const measured = new Set(peaks.map(({ service }) => service));
   const present = new Set(loaded.map(displayName));
-  const expected = new Set(expectations.map(({ service }) => service).filter((name) => name !== "*"));
+  const expected = new Set(
+    expectations.flatMap(({ service, most }) => (service !== "*" && Number.isFinite(most) ? service : [])),
+  );
   const answered = earlier.map(({ service }) => service).filter((name) => present.has(subjectOf(name)));
   return [...new Set([...expected, ...answered])]
     .filter((name) => !measured.has(name))

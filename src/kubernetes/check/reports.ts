@@ -14,6 +14,8 @@ import {
   headlineOf,
   placeOf,
   scopeInWords,
+  unmetAsYaml,
+  unmetHeading,
   verdictInWords,
 } from "./report/wording.ts";
 import type { CheckProblem, CheckResult, Risk } from "./result.ts";
@@ -74,10 +76,17 @@ export function checkAsJunit(result: CheckResult, problems: readonly CheckProble
       }),
     ...gapsIn(result).map((gap) => testCase("not-checked", gap, `<skipped message="${xml(`Not checked: ${gap}`)}"/>`)),
   ];
+  const unmet = unmetAsYaml(result);
   const undecided =
     gate?.undecided === undefined
       ? []
-      : [testCase("verdict", "undecided", `<error message="${xml(gate.undecided)}"/>`)];
+      : [
+          testCase(
+            "verdict",
+            "undecided",
+            `<error message="${xml(gate.undecided)}"${unmet === "" ? "/>" : `>${escapeXml(unmet)}</error>`}`,
+          ),
+        ];
   const elements = [...decided, ...skipped, ...undecided];
   const failed = new Set(problems.map(({ subject, incident }) => `${incident} ${subject}`)).size;
   return [
@@ -113,6 +122,13 @@ export function checkAsMarkdown(result: CheckResult, problems: readonly CheckPro
   return [
     `### seatrial check: ${verdictInWords(result, risks)}`,
     ...(scope === "" ? [] : ["", markdownCell(scope)]),
+    // An indented code block cannot be ended by a name in it.
+    ...section(
+      unmetHeading(result),
+      unmetAsYaml(result)
+        .split("\n")
+        .flatMap((text) => (text === "" ? [] : `    ${text}`)),
+    ),
     ...section(HEADINGS.failures, sections.failures.flatMap(item)),
     ...section(HEADINGS.ranked, sections.ranked.flatMap(item)),
     ...section(

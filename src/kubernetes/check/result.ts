@@ -1,12 +1,12 @@
 import type { Json, KubeObject } from "../../../models/machinery/kinds/index.ts";
+import type { ObligationId } from "../../engine/checkers/obligations.ts";
 import type { CheckFinding, ObjectName } from "../cluster/driver/names.ts";
 import type { StatusHistory } from "../cluster/driver/status-history.ts";
 
 /** The result of `seatrial check`. `--json` writes it as it is. */
 export interface CheckResult {
   /**
-   * The verdict of the check. It is `unknown` if nothing could be simulated, or if the baseline cannot tell whether a
-   * finding is new.
+   * The verdict of the check. If it is `unknown`, `gate` says why.
    */
   readonly verdict: "holds" | "violated" | "unknown";
   /**
@@ -166,6 +166,17 @@ export interface Gate {
   readonly unknownToBaseline: readonly string[];
   /** Why the verdict is `unknown`. */
   readonly undecided?: string;
+  /** Everything that keeps the verdict from being `holds`, if it is `unknown`. */
+  readonly unmet?: readonly UnmetCondition[];
+}
+
+/** Something that a pass needs, and that the check lacks. */
+export interface UnmetCondition {
+  /** The id of the obligation, such as `limit/certain`. */
+  readonly id: ObligationId;
+  readonly reason: string;
+  /** The line for `seatrial.expect` that states what the figures assume, and so removes this reason. */
+  readonly statement?: string;
 }
 
 /** A guess that the check made about a program, and used to compute its figures. */
@@ -275,6 +286,8 @@ export interface IncidentResult {
    * moment, so they may be too low.
    */
   readonly cutShortBecause?: string;
+  /** Set if a rollout or the deletion of a pod has left all pods of its target in place. */
+  readonly hasMissed?: true;
   /** The status of each service, node and pod over time. Recorded only for HTML pages. */
   readonly film?: StatusHistory;
 }
@@ -358,6 +371,8 @@ export interface BlockedOperation {
   readonly by: string;
   readonly reason: string;
   readonly waitsFor?: AwaitedResource;
+  /** For a drain: the display names of the workloads with pods that it never got to move. */
+  readonly unmoved?: readonly string[];
 }
 
 export interface TimelineEntry {

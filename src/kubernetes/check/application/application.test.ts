@@ -65,7 +65,9 @@ test.each([
   ["while busy && sleep 5; do :; done", 0],
   ["until idle; do echo not done; for i in $ALL; do sleep 1; done; sleep 5; done; sleep 2", 2],
   ["sleep 3; while true; do idle && break; sleep 5; done", 3],
-  ["echo nothing to do; sleep 5; echo done", undefined],
+  ["echo nothing to do; sleep 5; echo done", 5],
+  ["sleep 5 && nginx -s quit", undefined],
+  ["# sleep 5\ntrue", 0],
 ])("the hook %s takes %s s", (script, seconds) => {
   const container = {
     ...MOUNTED[0],
@@ -101,17 +103,7 @@ test("a program with data of its own is a single instance", () => {
   expect(programIn([folder("/var/run/docker.sock")]).single).toBeNull();
   expect(programIn([workload("web", env("DB", "sqlite:///data/db"))]).single?.evidence).toBe("env DB");
   expect(programIn([workload("web", { image: "postgres:17" })]).single?.evidence).toBe("image postgres");
-  expect(programIn([workload("web", env("coordinator", "true"))]).single?.value).toContain("only leader");
   expect(programIn([workload("web", env("DISABLE_LEADER_ELECTION", "false"))]).single).toBeNull();
-  const withScratch = (name: string, containerPort: number) => {
-    const container = { ports: [{ containerPort }], volumeMounts: [{ name, mountPath: "/a" }] };
-    return programIn([workload("web", container, {}, { volumes: [{ name, emptyDir: {} }] })]).single?.evidence;
-  };
-  expect([withScratch("web-storage", 4222), withScratch("web-storage", 80), withScratch("tmp-data", 4222)]).toEqual([
-    "port 4222 and an emptyDir",
-    undefined,
-    undefined,
-  ]);
   expect(programIn([workload("web", {})]).single).toBeNull();
 });
 

@@ -2,13 +2,14 @@ import type { KubeObject } from "../../../../models/machinery/kinds/index.ts";
 import { hasBackends } from "../../cluster/driver/ingress.ts";
 import { displayNameOf } from "../../cluster/driver/names.ts";
 import { SERVING_KINDS } from "../../cluster/driver/workloads.ts";
-import { inferNeeds, providersIn } from "./guesses/dependencies.ts";
+import { declaringContainerOf, inferContainer, targetPortsOf } from "./guesses/containers.ts";
+import { inferNeeds } from "./guesses/dependencies.ts";
 import { inferEndpointDelay } from "./guesses/endpoint-delay.ts";
-import { inferQuorum, inferScalable, inferSingle, quorumOf } from "./guesses/replication.ts";
-import { isForMetrics } from "./guesses/service-roles.ts";
+import { inferQuorum, inferScalable, inferSingle, podCountOf, quorumOf } from "./guesses/replication.ts";
 import { inferPreStop, inferShutdown, inferStart } from "./guesses/timing.ts";
 import { awaitedHosts } from "./guesses/waits.ts";
-import { containersOf, fieldOfContainer } from "./selection.ts";
+import { hostsIn } from "./providers.ts";
+import { containersOf, fieldOfContainer, serviceKey } from "./selection.ts";
 import { type Configured, settingsOf } from "./settings.ts";
 import type {
   Application,
@@ -17,7 +18,8 @@ import type {
   Fact,
   Program,
   Provider,
-  StatedValues,
+  Quorum,
+  Stated,
   Statement,
 } from "./types.ts";
 
@@ -33,22 +35,19 @@ export function applicationOf({
 }: Pick<DescribedManifests, "objects" | "statements">): Application {
   const objects = read.map(({ object }) => object);
   const workloads = objects.filter(({ kind }) => SERVING_KINDS.includes(kind));
-  const providers = providersIn(objects, workloads);
+  const statedAbout = (object: KubeObject) => statementsAbout(object, statements);
+  const hosts = hostsIn(objects, workloads, statedAbout);
+  const providers = new Map(
+    [...hosts].filter(([key, one]) => one.workloads.length > 0 && key === serviceKey(one.service)),
+  );
   return {
-    programs: new Map(
-      workloads.map((one) => [
-        displayNameOf(one),
-        programOf(one, objects, providers, statementsAbout(one, statements)),
-      ]),
-    ),
+    programs: new Map(workloads.map((one) => [displayNameOf(one), programOf(one, objects, hosts, statedAbout(one))])),
     providers,
+    hosts,
     endpointDelays: new Map(
       objects
         .filter(hasBackends)
-        .map((one) => [
-          displayNameOf(one),
-          statementsAbout(one, statements)("endpointDelay") ?? inferEndpointDelay(one),
-        ]),
+        .map((one) => [displayNameOf(one), statedAbout(one)("endpointDelay") ?? inferEndpointDelay(one)]),
     ),
   };
 }
@@ -59,7 +58,23 @@ export function withoutNeeds(application: Application): Application {
   return { ...application, programs };
 }
 
-type Stated = <Key extends keyof StatedValues>(key: Key) => Fact<StatedValues[Key]> | null;
+/**
+ * Returns the application with the quorums of the pods that really run. An autoscaler or the nodes of a DaemonSet may
+ * decide their number.
+ */
+export function withPodCounts(application: Application, countPods: (workload: string) => number): Application {
+  const counted = ({ workloads, majority, isFixed }: Quorum) =>
+    quorumOf(
+      workloads,
+      workloads.reduce((sum, one) => sum + countPods(one), 0),
+      isFixed && majority,
+    );
+  const programs = [...application.programs].map(([name, program]): [string, Program] => {
+    const { quorum } = program;
+    return [name, quorum === null ? program : { ...program, quorum: { ...quorum, value: counted(quorum.value) } }];
+  });
+  return { ...application, programs: new Map(programs) };
+}
 
 function statementsAbout(object: KubeObject, statements: readonly Statement[]): Stated {
   return (key) => {
@@ -72,7 +87,7 @@ function statementsAbout(object: KubeObject, statements: readonly Statement[]): 
 function programOf(
   object: KubeObject,
   objects: readonly KubeObject[],
-  providers: ReadonlyMap<string, Provider>,
+  hosts: ReadonlyMap<string, Provider>,
   stated: Stated,
 ): Program {
   const containers = containersOf(object).map((container) => ({
@@ -83,26 +98,43 @@ function programOf(
   const durations = (key: "shutdown" | "preStop", infer: (one: Configured) => Fact<Duration> | null) =>
     containers.flatMap((one) => ofContainer(stated(key), one.container.name) ?? infer(one) ?? []);
   const guessedStart = inferStart(containers);
-  const slowest = guessedStart?.value.container ?? containers[0]?.container.name ?? "";
+  const providers = [...new Set(hosts.values())].filter(({ workloads }) => workloads.includes(object));
+  const ports = targetPortsOf(providers);
+  // A statement under `*` holds for the workloads that have such a container.
+  const named = containers.some((one) => one.container.name === stated("container")?.value)
+    ? stated("container")
+    : null;
+  const container = named ?? inferContainer(object, ports, guessedStart?.value.container);
+  const serverOf = (port: string | number) =>
+    containersOf(object).find((one) => one === declaringContainerOf(object, port))?.name ?? container.value;
+  const servers = ports.length === 0 ? [container.value] : [...new Set(ports.map(serverOf))];
   const [votes, isSingle, needs] = [stated("quorum"), stated("single"), stated("needs")];
   const quorum =
     votes === null
       ? inferQuorum(object, containers, objects)
       : votes.value === false
         ? null
-        : { ...votes, value: quorumOf([object], votes.value === true ? undefined : votes.value) };
+        : {
+            ...votes,
+            value: quorumOf(
+              [displayNameOf(object)],
+              podCountOf(object, objects),
+              votes.value === true ? undefined : votes.value,
+            ),
+          };
   const single =
     isSingle === null
       ? inferSingle(object, containers, objects)
       : isSingle.value
         ? { ...isSingle, value: `${isSingle.evidence} says that it runs only once` }
         : null;
+  const targetOf = (key: string) => (hosts.has(key) ? serviceKey(hosts.get(key)!.service) : key);
   return {
     object,
-    services: [...providers]
-      .filter(([, { service, workloads }]) => workloads.includes(object) && !isForMetrics(service))
-      .map(([key]) => key),
-    start: ofContainer(stated("start"), slowest) ?? guessedStart,
+    services: providers.flatMap(({ service, isForMetrics }) => (isForMetrics ? [] : serviceKey(service))),
+    container,
+    servers,
+    start: ofContainer(stated("start"), servers[0]!) ?? guessedStart,
     shutdown: durations("shutdown", inferShutdown),
     preStop: durations("preStop", inferPreStop),
     quorum,
@@ -113,9 +145,9 @@ function programOf(
         : single === null
           ? inferScalable(object, containers, objects)
           : null,
-    needs:
-      needs?.value.map((service) => ({ ...needs, value: [service] })) ??
-      inferNeeds(object, containers, providers, awaitedHosts(object, objects), objects),
+    ...(needs === null
+      ? inferNeeds(object, containers, hosts, awaitedHosts(object, objects), objects)
+      : { needs: needs.value.map((key) => ({ ...needs, value: [targetOf(key)] })), mentions: [] }),
   };
 }
 

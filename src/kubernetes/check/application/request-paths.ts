@@ -1,10 +1,10 @@
 import type { KubeObject } from "../../../../models/machinery/kinds/index.ts";
-import { backendsOf, hasBackends } from "../../cluster/driver/ingress.ts";
+import { hasBackends } from "../../cluster/driver/ingress.ts";
 import { displayNameOf } from "../../cluster/driver/names.ts";
 import type { EntryPoint } from "../../cluster/driver/reachability.ts";
-import { isForMetrics } from "./guesses/service-roles.ts";
+import { providersBehind } from "./providers.ts";
 import { serviceKey } from "./selection.ts";
-import type { Application, Provider } from "./types.ts";
+import type { Application, Fact, Provider } from "./types.ts";
 
 /** The share of requests that get an answer, and the workloads that cause the others to fail. */
 interface Outcome {
@@ -26,10 +26,7 @@ interface Path {
   readonly workloads: readonly KubeObject[];
   /** The Services behind the entry point, each with its index among the entry points and its workloads. */
   readonly backends: readonly { readonly index: number | undefined; readonly workloads: readonly KubeObject[] }[];
-  /**
-   * The workloads behind an entry point that must have their quorum for a request to succeed. Excludes those that are
-   * reached only through a Service for metrics.
-   */
+  /** The workloads behind an entry point that must have their quorum for a request to succeed. */
   readonly working: readonly KubeObject[];
   readonly needs: readonly Need[];
 }
@@ -42,8 +39,8 @@ export class RequestPaths {
   readonly #paths: readonly Path[];
 
   /**
-   * @param entryPoints all entry points that answer when there is no fault. Dependencies on any other Service are
-   *   ignored
+   * @param entryPoints all entry points that answer when there is no fault. A dependency on any other Service is
+   *   left out, and keeps a limit from holding
    * @param countsWeak whether the dependencies count that are only weak guesses, or only the likely ones among them
    */
   constructor(
@@ -54,9 +51,14 @@ export class RequestPaths {
     const indexes = new Map(entryPoints.flatMap((one, i) => (hasBackends(one) ? [] : [[serviceKey(one), i] as const])));
     this.#paths = entryPoints.map((entryPoint) => {
       const providers = application === undefined ? [] : providersBehind(entryPoint, application);
-      const working = providers.flatMap(({ service, workloads }) => (isForMetrics(service) ? [] : workloads));
-      const needs = working
-        .flatMap((workload) => application?.programs.get(displayNameOf(workload))?.needs ?? [])
+      const served = providers.flatMap((provider) =>
+        provider.workloads.map((one) => ({ provider, program: application!.programs.get(displayNameOf(one))! })),
+      );
+      const working = served.flatMap(({ provider, program }) =>
+        appliesTo(provider, program.quorum) ? program.object : [],
+      );
+      const needs = served
+        .flatMap(({ provider, program }) => program.needs.filter((need) => appliesTo(provider, need)))
         .filter(({ isWeak, isLikely }) => !isWeak || (countsWeak === "likely" ? isLikely : countsWeak))
         .map(({ value }) => ({
           choices: value.flatMap((key) => indexes.get(key) ?? []),
@@ -108,13 +110,7 @@ export class RequestPaths {
   }
 }
 
-/**
- * Returns the Services, with their workloads, behind an entry point: the Service itself, or the backends of an Ingress
- * or route.
- */
-function providersBehind(entryPoint: EntryPoint, { providers }: Application): readonly Provider[] {
-  const keys = hasBackends(entryPoint)
-    ? backendsOf(entryPoint).map(({ service, namespace = entryPoint.metadata.namespace }) => `${namespace}/${service}`)
-    : [serviceKey(entryPoint)];
-  return keys.flatMap((key) => providers.get(key) ?? []);
+/** Whether a need or a quorum decides the answers of a Service. Metrics need neither, but a statement beats that guess. */
+function appliesTo({ isForMetrics, arePortsStated }: Provider, fact: Fact<unknown> | null): boolean {
+  return !isForMetrics || (!arePortsStated && fact?.isStated === true);
 }

@@ -34,6 +34,11 @@ export function containersOf(workload: KubeObject): readonly Container[] {
   return podSpecOf(workload)?.containers ?? [];
 }
 
+/** Whether a container counts as ready as soon as it has been started. */
+export function isUnprobed({ readinessProbe, startupProbe }: Container): boolean {
+  return (readinessProbe ?? startupProbe) === undefined;
+}
+
 /** Returns the field path of a container in its workload, such as `spec.template.spec.containers[0]`. */
 export function fieldOfContainer(workload: KubeObject, container: Container): string {
   const init = podSpecOf(workload)?.initContainers?.indexOf(container) ?? -1;

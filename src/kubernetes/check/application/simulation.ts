@@ -2,13 +2,15 @@
  * Makes simulated containers behave as the application model says. The simulated container runtime looks up behaviours
  * by image, so each such container's image gets a registry prefix that encodes its behaviour.
  */
+
 import { sleepOf } from "../../../../models/machinery/commands.ts";
-import type { Container, KubeObject, PodSpec } from "../../../../models/machinery/kinds/index.ts";
+import type { Container, Deployment, KubeObject, Pod, StringMap } from "../../../../models/machinery/kinds/index.ts";
 import { BROKEN_REGISTRY, NEW_VERSION, NEW_VERSION_START_MS, ORDINARY } from "../../cluster/driver/images.ts";
 import { displayNameOf } from "../../cluster/driver/names.ts";
+import { CONTAINER_ANNOTATION } from "../../cluster/driver/reachability.ts";
 import type { ProgramSetup } from "../../cluster/driver/sizing.ts";
 import { podSpecOf } from "../../cluster/manifests/index.ts";
-import { allowedStartSeconds } from "./guesses/timing.ts";
+import { allowedStartSeconds, safeStartSeconds } from "./guesses/timing.ts";
 import { containersOf } from "./selection.ts";
 import type { Application, Duration, Fact, Program } from "./types.ts";
 
@@ -41,7 +43,7 @@ export function setupOf({ programs }: Application, hasWebhooks: boolean): Progra
     }),
     prepare(object) {
       const program = programs.get(displayNameOf(object));
-      return program === undefined ? object : withContainers(object, (one) => prepared(one, timingOf(program, one)));
+      return program === undefined ? object : withProgram(object, program);
     },
     startSeconds: Math.max(0, ...timings.map(({ start }) => start / 1000)),
     hasWebhooks,
@@ -61,7 +63,8 @@ export function runsOnce(workload: KubeObject): boolean {
   return (podSpecOf(workload)?.restartPolicy ?? "Always") !== "Always";
 }
 
-function timingOf({ object, start, shutdown, preStop }: Program, { name, lifecycle }: Container): Timing {
+function timingOf({ object, servers, start, shutdown, preStop }: Program, container: Container): Timing {
+  const { name, lifecycle } = container;
   // Only an ordinary program ends by itself in a pod that runs once.
   const isServer = !runsOnce(object);
   const ms = (facts: readonly (Fact<Duration> | null)[]) =>
@@ -71,7 +74,12 @@ function timingOf({ object, start, shutdown, preStop }: Program, { name, lifecyc
     isServer &&
     preStop.some(({ value }) => value.container === name) &&
     sleepOf(lifecycle?.preStop?.exec?.command ?? []) > 0;
-  return { start: ms([start]), shutdown: ms(shutdown), preStop: Math.max(ms(preStop), overridesSleep ? 1 : 0) };
+  // A stated start also holds for the containers behind further ports, as far as their probes allow it.
+  const isFurther = isServer && start?.isStated && servers.indexOf(name) > 0;
+  const startMs = isFurther
+    ? Math.round(1000 * Math.min(start.value.seconds, safeStartSeconds(container)))
+    : ms([start]);
+  return { start: startMs, shutdown: ms(shutdown), preStop: Math.max(ms(preStop), overridesSleep ? 1 : 0) };
 }
 
 function registryOf({ start, shutdown, preStop }: Timing): string {
@@ -89,14 +97,20 @@ function prepared(container: Container, timing: Timing): Container {
   return { ...(mayFail ? container : others), image: registryOf(timing) + container.image };
 }
 
-function withContainers(object: KubeObject, change: (container: Container) => Container): KubeObject {
-  const changed = (spec: PodSpec) => ({ ...spec, containers: spec.containers.map(change) });
-  const { spec } = object as KubeObject & {
-    readonly spec: PodSpec & { readonly template: { readonly spec: PodSpec } };
+function withProgram(object: KubeObject, program: Program): KubeObject {
+  const changed = <T extends Pick<Pod, "spec"> & { readonly metadata?: { readonly annotations?: StringMap } }>(
+    pod: T,
+  ) => {
+    const containers = pod.spec.containers.map((one) => prepared(one, timingOf(program, one)));
+    const annotations = { ...pod.metadata?.annotations, [CONTAINER_ANNOTATION]: program.container.value };
+    const hasSeveral = containers.length > 1 || pod.spec.initContainers?.some((one) => "restartPolicy" in one);
+    return {
+      ...pod,
+      ...(hasSeveral && { metadata: { ...pod.metadata, annotations } }),
+      spec: { ...pod.spec, containers },
+    };
   };
-  const next =
-    object.kind === "Pod"
-      ? changed(spec)
-      : { ...spec, template: { ...spec.template, spec: changed(spec.template.spec) } };
-  return { ...object, spec: next } as KubeObject;
+  if (object.kind === "Pod") return changed(object as Pod);
+  const { spec } = object as Deployment;
+  return { ...object, spec: { ...spec, template: changed(spec.template) } } as KubeObject;
 }

@@ -12,15 +12,23 @@ import type { StatedValues, Statement } from "./types.ts";
 const SECONDS_MAX = 1800;
 
 interface Shape<T> {
+  /** The kind of object that the statement is about. */
+  readonly of: keyof typeof SUBJECTS;
   readonly expected: string;
-  /**
-   * Parses the value of a statement about a program in `seatrial.expect`, such as its start time. Returns null if the
-   * value does not have the expected shape.
-   */
+  /** Parses the value of a statement. Returns null if it does not have the expected shape. */
   readonly parse: (value: unknown, namespace: string) => T | null;
 }
 
+const SUBJECTS = {
+  workload: "a workload resource, such as Deployment shop/web",
+  route: "an Ingress or a route, such as Ingress shop/web",
+  service: "a Service, such as shop/web",
+};
+
+const BOOLEAN = { expected: "true or false", parse: (value: unknown) => (typeof value === "boolean" ? value : null) };
+
 const DURATION: Shape<number> = {
+  of: "workload",
   expected: "a duration of at most 30m, such as 30s",
   parse(value) {
     const seconds = typeof value === "object" ? null : parseSeconds(String(value));
@@ -33,25 +41,42 @@ const SHAPES: { readonly [Key in keyof StatedValues]: Shape<StatedValues[Key]> }
   shutdown: DURATION,
   preStop: DURATION,
   quorum: {
+    of: "workload",
     expected: "true, false or the number of pods that have to run",
     parse: (value) =>
       typeof value === "boolean" || (Number.isInteger(value) && Number(value) > 0) ? (value as number) : null,
   },
-  single: { expected: "true or false", parse: (value) => (typeof value === "boolean" ? value : null) },
+  single: { ...BOOLEAN, of: "workload" },
   needs: {
+    of: "workload",
     expected: "a list of Services, such as [db, shop/cache]",
     parse: (value, namespace) =>
       Array.isArray(value) && value.every((name) => typeof name === "string")
         ? value.map((name) => (name.includes("/") ? name : `${namespace}/${name}`))
         : null,
   },
-  endpointDelay: DURATION,
+  container: {
+    of: "workload",
+    expected: "the name of a container",
+    parse: (value) => (typeof value === "string" ? value : null),
+  },
+  endpointDelay: { ...DURATION, of: "route" },
+  ports: {
+    of: "service",
+    expected: "a list of ports, such as [http, 443]",
+    parse: (value) =>
+      Array.isArray(value) && value.every((port) => typeof port === "string" || Number.isInteger(port)) ? value : null,
+  },
+  optional: { ...BOOLEAN, of: "service" },
 };
 
 /** The figures of a workload that may have a limit. */
 export const LIMITS_OF_WORKLOADS: readonly string[] = ["outage", "recovered"];
 
-const OF_WORKLOADS = [...Object.keys(SHAPES).filter((key) => key !== "endpointDelay"), ...LIMITS_OF_WORKLOADS];
+const OF_WORKLOADS = [
+  ...Object.entries(SHAPES).flatMap(([key, { of }]) => (of === "workload" ? key : [])),
+  ...LIMITS_OF_WORKLOADS,
+];
 
 /** Adds the namespace `default` to a name such as `Deployment web`. */
 export function withNamespace(workload: string): string {
@@ -67,15 +92,22 @@ export function isWorkloadName(name: string): boolean {
   return [...SERVING_KINDS, "Rollout"].some((kind) => name.startsWith(`${kind} `));
 }
 
+/** An object that statements may be about. */
+export interface Described extends ObjectName {
+  /** The values that a statement may choose among: the containers of a workload, or the ports of a Service. */
+  readonly parts?: readonly (string | number)[];
+}
+
 /**
  * Parses the statements about programs in a `seatrial.expect` document.
  *
+ * @param objects the objects with the kinds that the user has written
  * @param isComplete whether the document may name only the objects in `objects`
  * @throws UsageError with the file, line and field of each error
  */
 export function statementsIn(
   document: SourceDocument,
-  objects: readonly ObjectName[],
+  objects: readonly Described[],
   isComplete: boolean,
 ): readonly Statement[] {
   const errors: ValidationError[] = [];
@@ -87,7 +119,8 @@ export function statementsIn(
   const services = objects.filter(({ kind }) => kind === "Service").map((one) => `${one.namespace}/${one.name}`);
   const statements = Object.entries(isObject(document.value) ? document.value : {}).flatMap(([name, facts]) => {
     const isWorkload = isWorkloadName(name);
-    const subject = isWorkload ? withNamespace(name) : name;
+    const of = isWorkload ? "workload" : name.includes(" ") ? "route" : "service";
+    const subject = name === "*" ? name : withNamespace(of === "service" ? `Service ${name}` : name);
     if (isWorkload && isComplete && !names.includes(subject))
       return reject([name], `there is no ${subject}${didYouMean(subject, names)}`);
     if (!isObject(facts)) return isWorkload ? reject([name], "expected facts, such as { start: 30s }") : [];
@@ -97,19 +130,36 @@ export function statementsIn(
       if (isWorkload && !OF_WORKLOADS.includes(key) && (isStatedKey(key) || !isObject(given)))
         return reject(path, `unknown name${didYouMean(key, OF_WORKLOADS)}: expected one of ${OF_WORKLOADS.join(", ")}`);
       if (!isStatedKey(key)) return [];
-      if (name !== "*" && !isWorkload && (key !== "endpointDelay" || !name.includes(" ")))
-        return reject(
-          path,
-          `expected under the name of ${key === "endpointDelay" ? "an Ingress or a route, such as Ingress" : "a workload resource, such as Deployment"} shop/web`,
-        );
+      // The ports and the role of one Service say nothing about the others.
+      if (name === "*" ? SHAPES[key].of === "service" : SHAPES[key].of !== of)
+        return reject(path, `expected under the name of ${SUBJECTS[SHAPES[key].of]}`);
       const value = SHAPES[key].parse(given, / (.*)\//.exec(subject)?.[1] ?? "default");
       if (value === null) return reject(path, `expected ${SHAPES[key].expected}, not ${JSON.stringify(given)}`);
       const isMeant = name === "*" ? isComplete : names.includes(subject);
-      const missing = Array.isArray(value) && isMeant ? value.find((one) => !services.includes(one)) : undefined;
-      if (missing !== undefined) return reject(path, `there is no Service ${missing}${didYouMean(missing, services)}`);
+      const missing = key === "needs" && isMeant && (value as string[]).find((one) => !services.includes(one));
+      if (missing) return reject(path, `there is no Service ${missing}${didYouMean(missing, services)}`);
+      const { parts } = objects[names.indexOf(subject)] ?? {};
+      const chosen = key === "container" || key === "ports" ? ([value].flat() as (string | number)[]) : [];
+      const unknown = chosen.find((one) => parts?.includes(one) === false);
+      if (unknown !== undefined)
+        return reject(path, `expected one of ${parts!.join(", ")}, not ${JSON.stringify(unknown)}`);
       return [{ subject, key, value, from: `${document.file}:${document.lineOf(path)}` }];
     });
   });
   if (errors.length > 0) document.reject(errors);
   return statements;
+}
+
+/** Returns the line of `seatrial.expect` that makes a statement. */
+export function lineOfStatement({ subject, key, value }: Omit<Statement, "from">): string {
+  // YAML would read some names as numbers or as `true`.
+  const isWord = (text: string) => /^[a-z]/.test(text) && !/^(true|false|null)$/.test(text);
+  const written = Array.isArray(value)
+    ? `[${value.join(", ")}]`
+    : SHAPES[key].parse === DURATION.parse
+      ? `${value}s`
+      : typeof value === "string" && !isWord(value)
+        ? JSON.stringify(value)
+        : value;
+  return `${subject.replace(/^Service /, "")}: { ${key}: ${written} }`;
 }

@@ -13,7 +13,7 @@ export interface Fact<T> {
   readonly field?: string;
   /** Set if `seatrial.expect` states the fact. Otherwise the fact is a guess. */
   readonly isStated?: true;
-  /** Set for a guessed dependency that many programs can do without. The figures leave it out. */
+  /** Set for a guess with weak evidence. The figures leave out a dependency that is such a guess. */
   readonly isWeak?: true;
   /** Set for a dependency that is weak only because its setting comes from an `envFrom`. No limit may rely on its absence. */
   readonly isLikely?: true;
@@ -30,6 +30,8 @@ export interface Duration {
    * allow for starting.
    */
   readonly usualSeconds?: number;
+  /** For a guessed preStop hook, the time that it takes at least. */
+  readonly certainSeconds?: number;
 }
 
 /** The quorum of a program that answers only while a majority of its members are running. */
@@ -39,6 +41,8 @@ export interface Quorum {
   readonly members: number;
   /** The number of members that have to be running. */
   readonly majority: number;
+  /** Set if `majority` does not depend on the number of members. */
+  readonly isFixed?: true;
 }
 
 /**
@@ -54,6 +58,10 @@ export interface Program {
   readonly object: KubeObject;
   /** The keys of the Services that select the workload's pods, except Services for metrics. */
   readonly services: readonly string[];
+  /** The container that answers on the ports which no container declares, and that counts for a quorum. */
+  readonly container: Fact<string>;
+  /** The names of the containers that answer the requests of clients. There is at least one. */
+  readonly servers: readonly string[];
   /** The time that the workload's slowest container takes from its start until it answers. */
   readonly start: Fact<Duration> | null;
   /** The time for which containers go on answering after SIGTERM. */
@@ -66,12 +74,21 @@ export interface Program {
   /** The evidence that several pods of the workload work as one service. Without it, more replicas may do harm. */
   readonly scalable?: Fact<true> | null;
   readonly needs: readonly Fact<Dependency>[];
+  /** The other Services that its settings name. They seem to be optional, or have no workload. */
+  readonly mentions: readonly Fact<Dependency>[];
 }
 
 /** A Service with the workloads behind it. */
 export interface Provider {
   readonly service: Service;
   readonly workloads: readonly KubeObject[];
+  /** The ports that clients use, as opposed to those for monitoring. */
+  readonly clientPorts: NonNullable<Service["spec"]["ports"]>;
+  /** Whether the Service exists only to be scraped for metrics. */
+  readonly isForMetrics: boolean;
+  readonly arePortsStated: boolean;
+  /** The statement whether the programs that name the Service can do without it. */
+  readonly isOptional: Fact<boolean> | null;
 }
 
 /** The model of the programs behind some manifests. The keys are display names, such as `Deployment shop/web`. */
@@ -79,6 +96,8 @@ export interface Application {
   readonly programs: ReadonlyMap<string, Program>;
   /** The Services with their workloads, by keys such as `shop/db`. */
   readonly providers: ReadonlyMap<string, Provider>;
+  /** The same with the Services that select no workload, and with the ExternalNames of other Services. */
+  readonly hosts: ReadonlyMap<string, Provider>;
   /** For each Ingress or route: how many seconds its controller needs to act on a change of endpoints. */
   readonly endpointDelays: ReadonlyMap<string, Fact<number>>;
 }
@@ -93,8 +112,16 @@ export interface StatedValues {
   readonly single: boolean;
   /** The Services that the program needs, as keys such as `shop/db`. */
   readonly needs: readonly string[];
+  readonly container: string;
   readonly endpointDelay: number;
+  /** The ports of a Service that its clients use, by name or number. */
+  readonly ports: readonly (string | number)[];
+  readonly optional: boolean;
 }
+
+export type Stated = <Key extends keyof StatedValues>(key: Key) => Fact<StatedValues[Key]> | null;
+
+export type StatedAbout = (object: KubeObject) => Stated;
 
 export interface Statement<Key extends keyof StatedValues = keyof StatedValues> {
   /**

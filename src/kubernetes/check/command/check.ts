@@ -1,8 +1,12 @@
+import type { KubeObject, Service } from "../../../../models/machinery/kinds/index.ts";
 import { ROUTE_KINDS } from "../../cluster/driver/ingress.ts";
 import { type ObjectName, objectNameOf } from "../../cluster/driver/names.ts";
 import type { Manifests } from "../../cluster/manifests/index.ts";
 import { AdviceSimulator } from "../advice/simulator.ts";
+import { containersOf } from "../application/selection.ts";
+import type { Described } from "../application/statements.ts";
 import { assess } from "../assessment.ts";
+import { measurementConditions } from "../conditions.ts";
 import { type Expectation, limitedCombinations } from "../expectations.ts";
 import { loadExpectations, loadStatements } from "../expectations-file.ts";
 import { immutableFieldsOf, refusedChanges } from "../findings/changes.ts";
@@ -10,10 +14,9 @@ import { summarizeFix } from "../fix/report.ts";
 import { type FixSearchInput, searchForFix } from "../fix/search.ts";
 import { asWritten, servedWorkloads } from "../fix/unit.ts";
 import { INCIDENTS, parseIncidentNames } from "../incidents.ts";
-import { applyManifests, assertFewEnoughPods, hasWorkloads } from "../index.ts";
+import { applyManifests, assertFewEnoughPods } from "../index.ts";
 import { type InputOptions, loadCheckInput } from "../input/load.ts";
-import { omissionsIn } from "../omissions.ts";
-import { doubtfulLimits, limitedServices, problemsIn } from "../problems.ts";
+import { limitedServices, problemsIn } from "../problems.ts";
 import { withSeverity } from "../report/findings.ts";
 import { decideCheck } from "../report/gate.ts";
 import { risksIn } from "../report/risks.ts";
@@ -21,6 +24,7 @@ import type { CheckResult, Fix } from "../result.ts";
 import type { SteadyState } from "../steady-state.ts";
 import { loadBaseline } from "./baseline.ts";
 import { runExperiments } from "./experiments.ts";
+import { guessConditions } from "./other-reading.ts";
 import { assertOutputsWritable, type CheckOutputs, writePatches, writeReports } from "./outputs.ts";
 
 /** The options of `check`. */
@@ -49,7 +53,7 @@ export async function checkManifests(
   const input = loadCheckInput(paths, options);
   const { files, nodes, skippedFiles = [] } = input;
   const baseline = input.withStandIns(earlier);
-  const names = input.withOwnKinds(input.manifests.objects.map(({ object }) => objectNameOf(object)));
+  const names = input.withOwnKinds(input.manifests.objects.map(({ object }) => describe(object)));
   const statements = input.withStandIns(loadStatements(paths, files, options.expect, names));
   const manifests = { ...input.manifests, statements };
   const selected = parseIncidentNames(options.incidents);
@@ -98,15 +102,16 @@ export async function checkManifests(
   };
   const facts = { ...measured, problems: problemsIn(measured, expectations, baseline, addedPairs) };
   const limited = limitedServices(results, expectations);
-  const { verdict, gate } = decideCheck(facts, {
-    limited,
-    baseline,
-    generalLimits: expectations.filter(({ service, most }) => service === "*" && Number.isFinite(most)),
-    doubtful: doubtfulLimits(results, expectations, baseline),
-    omissions: omissionsIn(steady, objects, limited),
-    hasWorkloads: hasWorkloads(steady, objects),
-  });
   const checked = { manifests, calm: steady, nodes, incidents, results, expectations, tell };
+  // A violation needs no further evidence.
+  const conditions =
+    facts.problems.length > 0
+      ? []
+      : [
+          ...measurementConditions({ steady, objects, facts, expectations, limited, baseline }),
+          ...(await guessConditions({ ...checked, limited, baseline, workers: options.workers })),
+        ];
+  const { verdict, gate } = decideCheck(facts, limited, baseline, conditions);
   const workloads = servedWorkloads(objects, statements);
   const advice = new AdviceSimulator(checked, workloads);
   const risks = risksIn(facts, { workloads, locate, simulate: (tests) => advice.simulate(tests) });
@@ -153,6 +158,15 @@ export async function findAndWriteFix(
   const objects = given.manifests.objects.map(({ object }) => asWritten(object));
   if (folder !== undefined) writePatches(folder, fix, objects, paths, namespace);
   return fix;
+}
+
+function describe(object: KubeObject): Described {
+  const ports = object.kind === "Service" ? ((object as Service).spec.ports ?? []) : [];
+  const parts = [
+    ...containersOf(object).map(({ name }) => name),
+    ...ports.flatMap(({ name, port }) => (name ? [name, port] : port)),
+  ];
+  return { ...objectNameOf(object), parts };
 }
 
 /**

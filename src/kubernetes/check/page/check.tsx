@@ -3,7 +3,7 @@ import { useState } from "preact/hooks";
 import { serviceCell, workloadCell } from "../cells.ts";
 import { blockedIn } from "../expectations.ts";
 import type { CheckData } from "../page-data.ts";
-import { scopeInWords, toneOfVerdict, verdictInWords } from "../report/wording.ts";
+import { scopeInWords, toneOfVerdict, unmetAsYaml, unmetHeading, verdictInWords } from "../report/wording.ts";
 import type { IncidentResult, WorkloadFigures } from "../result.ts";
 import { worstFiguresOf } from "../worst.ts";
 import { type Cell, type Figures, firstCell } from "./first-cell.ts";
@@ -40,6 +40,12 @@ function Check({ data: { paths, result, summaries } }: { readonly data: CheckDat
         <h1 class={tone}>{verdictInWords(result, risks)}</h1>
         <p>{scopeInWords(result)}</p>
       </header>
+      {unmetAsYaml(result) !== "" && (
+        <section>
+          <p>{unmetHeading(result)}</p>
+          <pre>{unmetAsYaml(result)}</pre>
+        </section>
+      )}
       <RisksView result={result} />
       {fix !== undefined && <FixView fix={fix} />}
       {incidents.length > 0 && (

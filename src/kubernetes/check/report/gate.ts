@@ -1,8 +1,11 @@
+import { decide } from "../../../engine/checkers/decide.ts";
+import { countOf, joinCounts } from "../../../engine/checkers/obligations.ts";
+import { pluralize } from "../../../engine/narration/numbers.ts";
 import { joinNames } from "../../../engine/narration/text.ts";
+import { groupBy } from "../../../engine/simulator/collections.ts";
 import { displayName } from "../../cluster/driver/names.ts";
-import type { Expectation } from "../expectations.ts";
 import { needsRevision } from "../findings/keys.ts";
-import type { CheckProblem, CheckResult, Gate } from "../result.ts";
+import type { CheckResult, Gate, UnmetCondition } from "../result.ts";
 import { findingsOf, isOfEarlierRelease, noveltyOf } from "./findings.ts";
 
 type Facts = Pick<CheckResult, "loaded" | "findings" | "incidents" | "skipped" | "problems">;
@@ -26,33 +29,22 @@ const OF_THE_MODEL: readonly string[] = [
   "webhook-guards-evictions",
 ];
 
+/** An obligation of a check, with the words for the case that it is not met. */
+export interface Condition extends UnmetCondition {
+  readonly isMet: boolean;
+}
+
 /**
  * Decides the verdict of a check, and returns it with the limits and baseline that it was compared with.
  *
- * @param hasWorkloads whether any workload ran that a verdict could be about
- * @param generalLimits the limits that the user has set for all Services
- * @param doubtful the limits that are exceeded if the likely dependencies are real
- * @param omissions explanations of the statements and limits that the figures do not cover
+ * @param conditions the obligations that follow from the manifests and the limits
  */
 export function decideCheck(
   facts: Facts,
-  given: {
-    readonly limited: readonly string[];
-    readonly baseline: CheckResult | null;
-    readonly hasWorkloads: boolean;
-    readonly generalLimits?: readonly Expectation[];
-    readonly doubtful?: readonly CheckProblem[];
-    readonly omissions?: readonly string[];
-  },
+  limited: readonly string[],
+  baseline: CheckResult | null,
+  conditions: readonly Condition[],
 ): Pick<CheckResult, "verdict"> & { readonly gate: Gate } {
-  const {
-    limited,
-    baseline,
-    hasWorkloads,
-    generalLimits = [],
-    doubtful: [doubt] = [],
-    omissions: [omission] = [],
-  } = given;
   const isOld = baseline !== null && isOfEarlierRelease(baseline);
   const uncompared =
     baseline !== null
@@ -73,29 +65,28 @@ export function decideCheck(
     ...(isOld ? ["whether the API accepts the change, because the baseline is of an earlier release"] : []),
   ];
   const gate = { limited, hasBaseline: baseline !== null, unknownToBaseline };
-  if ((facts.problems ?? []).length > 0) return { verdict: "violated", gate };
-  const undecided = (why: string) => ({ verdict: "unknown" as const, gate: { ...gate, undecided: why } });
-  if (!hasWorkloads) return undecided("Nothing that could be simulated has pods, so there is no verdict.");
-  if (facts.skipped?.some(({ isAskedFor }) => isAskedFor))
-    return undecided("An incident that --incidents or a limit names could not be run.");
-  if (omission !== undefined) return undecided(omission);
-  const hasOnlyWorkers = facts.incidents.length > 0 && facts.incidents.every(({ services }) => services.length === 0);
-  // In a comparison with a baseline that has measured the workers, a limit for outages is the downtime that they may reach.
-  const areCompared =
-    baseline?.revision !== undefined &&
-    facts.incidents.some(({ workloads }) => workloads.some((one) => one.hasNoService));
-  const unused = generalLimits.find(({ figure }) => !areCompared || figure !== "outageSeconds");
-  if (unused !== undefined && hasOnlyWorkers && limited.length === 0)
-    return undecided(
-      `The limit for all Services (${unused.from}) applies to nothing, because no Service was measured. Remove it, or give a workload resource its own limit in seatrial.expect.`,
-    );
-  if ((limited.length > 0 || baseline !== null) && facts.incidents.some(({ cutShortBecause }) => cutShortBecause))
-    return undecided("An incident was cut short, so its figures cannot show that the downtime is acceptable.");
-  if (doubt !== undefined)
-    return undecided(
-      `${doubt.subject} keeps its limit in ${doubt.incident} only because a likely dependency was left out. With it: ${doubt.text}. State the needs of its program in seatrial.expect; --verbose shows how.`,
-    );
-  if (uncompared.some((one) => !OF_THE_MODEL.includes(one.id) && !needsRevision(one)))
-    return undecided("Write the baseline again with this release.");
-  return { verdict: "holds", gate };
+  const isComparable = uncompared.every((one) => OF_THE_MODEL.includes(one.id) || needsRevision(one));
+  const all: readonly Condition[] = [
+    ...conditions,
+    { id: "baseline/comparable", isMet: isComparable, reason: "Write the baseline again with this release." },
+  ];
+  // The run is that of the fault-free start. Each condition is a subject of its own, so none can make up for another.
+  const counts = [countOf("runs/made", "", 1), ...all.map(({ id, isMet }, i) => countOf(id, String(i), Number(isMet)))];
+  const outcomes = { isViolated: (facts.problems ?? []).length > 0, isIncomplete: false, size: "whole" } as const;
+  const { verdict, unmet: owed } = decide(outcomes, joinCounts(counts)!);
+  if (verdict !== "unknown") return { verdict, gate };
+  // One statement may remove several reasons.
+  const groups = groupBy(
+    owed.map(({ subject }) => all[Number(subject)]!),
+    ({ statement, reason }) => statement ?? reason,
+  );
+  const unmet = [...groups.values()].map(([first]): UnmetCondition => {
+    const { isMet: _, ...condition } = first!;
+    return condition;
+  });
+  const more =
+    unmet.length === 1
+      ? ""
+      : ` There ${unmet.length === 2 ? "is" : "are"} ${pluralize(unmet.length - 1, "more reason")}.`;
+  return { verdict, gate: { ...gate, undecided: unmet[0]!.reason + more, unmet } };
 }

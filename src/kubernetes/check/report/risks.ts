@@ -113,8 +113,14 @@ function withAdvice(
     ({ test, ...words }): Advice => ({ ...words, ...((test && outcomes.get(test)) ?? { outcome: "not-simulated" }) }),
   );
   const kept = advice.filter(({ outcome }) => outcome !== "no-help");
-  const { fix: _, ...rest } = risk;
-  return { ...rest, ...(kept.length === 0 ? {} : { fix: kept.map(adviceInWords).join("; ") }), advice };
+  const { fix: _, cause, ...rest } = risk;
+  // A field is no cause if changing it has not helped.
+  return {
+    ...rest,
+    ...(kept.length > 0 && cause !== undefined && { cause }),
+    ...(kept.length === 0 ? {} : { fix: kept.map(adviceInWords).join("; ") }),
+    advice,
+  };
 }
 
 function withDoubt(risk: Risk, { doubt, risk: original }: RiskDraft): Risk {

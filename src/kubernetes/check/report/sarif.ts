@@ -36,7 +36,15 @@ export function checkAsSarif(result: CheckResult, options: SarifOptions): string
       {
         executionSuccessful: true,
         toolExecutionNotifications: [
-          ...new Set([result.gate?.undecided ?? [], gapsIn(result).map((gap) => `Not checked: ${gap}`)].flat()),
+          ...new Set(
+            [
+              result.gate?.undecided ?? [],
+              (result.gate?.unmet ?? []).map(({ reason, statement }) =>
+                statement ? `${reason} To state the fact in seatrial.expect: ${statement}` : reason,
+              ),
+              gapsIn(result).map((gap) => `Not checked: ${gap}`),
+            ].flat(),
+          ),
         ].map((text) => ({ level: "warning", message: { text: messageOf(text) } })),
       },
     ],

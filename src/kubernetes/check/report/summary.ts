@@ -29,6 +29,8 @@ import {
   placeOf,
   scopeInWords,
   toneOfVerdict,
+  unmetAsYaml,
+  unmetHeading,
   verdictInWords,
 } from "./wording.ts";
 
@@ -109,6 +111,12 @@ function section(title: string, lines: readonly string[]): readonly string[] {
 
 function paragraphs(texts: readonly string[]): readonly string[] {
   return texts.map((text) => hangingIndent(printable(text)));
+}
+
+/** Renders the reasons for an undecided verdict. The lines are not indented, so that they can be pasted. */
+export function renderUnmet(result: CheckResult): string {
+  const text = unmetAsYaml(result);
+  return text === "" ? "" : `\n${unmetHeading(result)}\n${text}\n\n`;
 }
 
 /**

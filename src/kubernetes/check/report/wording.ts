@@ -1,5 +1,6 @@
 import { pluralize } from "../../../engine/narration/numbers.ts";
-import { joinNames } from "../../../engine/narration/text.ts";
+import { joinNames, printable } from "../../../engine/narration/text.ts";
+import { wrapText } from "../../../engine/reporters/format.ts";
 import { groupBy } from "../../../engine/simulator/collections.ts";
 import { displayName } from "../../cluster/driver/names.ts";
 import { blockedIn, includesIncident, isDrain, isOfNodes, START } from "../expectations.ts";
@@ -196,6 +197,28 @@ export function verdictInWords({ verdict }: CheckResult, risks: readonly Risk[])
   const word = { holds: "HOLDS", violated: "VIOLATED", unknown: "UNDECIDED" }[verdict];
   if (count === "") return word;
   return verdict === "holds" ? `NO FAILURE, but ${count}` : `${word}, with ${count}`;
+}
+
+/**
+ * Returns the reasons for an undecided verdict as text for `seatrial.expect`: a comment with each reason, followed by
+ * its statement. It is empty if the verdict line says it all.
+ */
+export function unmetAsYaml({ gate }: CheckResult): string {
+  const { unmet = [] } = gate ?? {};
+  if (unmet.length < 2 && unmet[0]?.statement === undefined) return "";
+  return unmet
+    .flatMap(({ reason, statement }) => [
+      wrapText(printable(reason), 100, "  ").replace(/^ +/gm, "# "),
+      ...(statement === undefined ? [] : [printable(statement)]),
+    ])
+    .join("\n");
+}
+
+/** Returns the heading for {@link unmetAsYaml}. */
+export function unmetHeading({ gate }: CheckResult): string {
+  return gate?.unmet?.some(({ statement }) => statement)
+    ? "To get a verdict, add these lines to seatrial.expect, and correct those that are not true:"
+    : "Why there is no verdict:";
 }
 
 /** Returns the sentences that say what the verdict covers, and what was not checked. */

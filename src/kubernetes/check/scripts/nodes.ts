@@ -44,11 +44,22 @@ export function* cutOff(trial: Trial, { nodes }: IncidentTarget): IncidentScript
 /**
  * Drains the target's nodes as `kubectl drain --ignore-daemonsets --delete-emptydir-data` does, and adds each drain
  * that cannot finish to `blocked`.
+ *
+ * @param later the nodes that would be restarted after the drain
  */
-export function* drain(trial: Trial, { nodes }: IncidentTarget, blocked: BlockedOperation[]): IncidentScript {
+export function* drain(
+  trial: Trial,
+  { nodes }: IncidentTarget,
+  blocked: BlockedOperation[],
+  later: readonly string[] = [],
+): IncidentScript {
   for (const node of nodes) {
-    const block = (causes: readonly Cause[]) =>
-      blocked.push(...causes.map((cause) => ({ operation: "drain" as const, what: `drain of ${node}`, ...cause })));
+    const block = (causes: readonly Cause[]) => {
+      // An upgrade would also have restarted the pods of DaemonSets.
+      const left = [...podsOn(trial, node), ...trial.pods.filter(({ spec }) => later.includes(spec.nodeName ?? ""))];
+      const unmoved = [...new Set(left.map((pod) => workloadOf(trial, pod)))];
+      for (const cause of causes) blocked.push({ operation: "drain", what: `drain of ${node}`, ...cause, unmoved });
+    };
     // Without --force, kubectl refuses a pod without a controller, unless it has finished (pkg/drain/filters.go).
     const bare = podsOn(trial, node).find((pod) => controllerOf(pod) === null && !isPodTerminal(pod));
     if (bare !== undefined) {
@@ -71,7 +82,7 @@ export function* drain(trial: Trial, { nodes }: IncidentTarget, blocked: Blocked
 export function* upgrade(trial: Trial, target: IncidentTarget, blocked: BlockedOperation[]): IncidentScript {
   for (const node of target.nodes) {
     const [one, before] = [{ ...target, nodes: [node] }, blocked.length];
-    yield* drain(trial, one, blocked);
+    yield* drain(trial, one, blocked, target.nodes.slice(target.nodes.indexOf(node)));
     if (blocked.length > before) return;
     yield* restart(trial, one);
     trial.kubectl({ kind: "uncordon", node });

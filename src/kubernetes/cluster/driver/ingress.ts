@@ -97,6 +97,25 @@ function ofRoute(route: KubeObject): readonly BackendField[] {
   );
 }
 
+/** Returns the `namespace/name` of a backend's Service. */
+export function backendKey({ metadata }: KubeObject, { service, namespace = metadata.namespace }: Backend): string {
+  return `${namespace ?? "default"}/${service}`;
+}
+
+/** Follows the ExternalName of a Service for as long as it names one of the given Services, or a pod behind it. */
+export function resolveAlias(service: Service, services: readonly Service[]): Service {
+  const { type, externalName = "" } = service.spec;
+  const [, name, namespace] = (type === "ExternalName" && /([^.]+)\.([^.]+)\.svc(\.|$)/.exec(externalName)) || [];
+  const others = name === undefined ? [] : services.filter((one) => one !== service);
+  const target = others.find(({ metadata }) => metadata.name === name && metadata.namespace === namespace);
+  return target === undefined ? service : resolveAlias(target, others);
+}
+
+/** Whether a Service points outside the manifests, where no incident has an effect. */
+export function isExternal({ spec: { type, selector = {} } }: Service): boolean {
+  return type === "ExternalName" || Object.keys(selector).length === 0;
+}
+
 export function backendService(
   { metadata }: KubeObject,
   { service, namespace = metadata.namespace ?? "default" }: Backend,
@@ -109,7 +128,7 @@ export function backendService(
  * A special port name of an Ingress backend, which tells the AWS Load Balancer Controller to take the backend from an
  * annotation.
  */
-const ACTION_PORT = "use-annotation";
+export const ACTION_PORT = "use-annotation";
 
 /** Finds the backends that do not exist. An ingress controller answers their requests with an error. */
 export function ingressFindings(

@@ -1,7 +1,7 @@
 import type { ClusterTypes } from "../../../../models/cluster/types.ts";
 import { type Micros, mapGet } from "../../../../models/kernel/index.ts";
 import { ATTACHMENTS } from "../../../../models/machinery/attachments.ts";
-import type { EndpointSlice, KubeObject, Pod, Service } from "../../../../models/machinery/kinds/index.ts";
+import type { Container, EndpointSlice, KubeObject, Pod, Service } from "../../../../models/machinery/kinds/index.ts";
 import { isPodReady } from "../../../../models/machinery/pods.ts";
 import { SERVICE_NAME_LABEL } from "../../../../models/machinery/well-known.ts";
 import type { PortRule } from "../../../../models/proxy/index.ts";
@@ -10,7 +10,7 @@ import { listenerAt } from "../../../../models/runtime/packets.ts";
 import type { RuntimeConfig, RuntimeState } from "../../../../models/runtime/types.ts";
 import type { ProcessView } from "../../../engine/simulator/system.ts";
 import { type Address, LoadBalancers } from "./balancers.ts";
-import { type Backend, backendService, backendsOf, hasBackends, portOf } from "./ingress.ts";
+import { type Backend, backendService, backendsOf, hasBackends, isExternal, portOf, resolveAlias } from "./ingress.ts";
 import { displayNameOf } from "./names.ts";
 
 type View = ProcessView<ClusterTypes>;
@@ -33,6 +33,14 @@ export interface RoutedCluster {
 }
 
 export type ObjectSource = Pick<RoutedCluster, "objects">;
+
+/** The annotation of a pod that names the container which answers on the ports that no container declares. */
+export const CONTAINER_ANNOTATION = "seatrial.dev/container";
+
+/** Returns the name by which {@link Reachability.answeredShare} selects a backend. */
+export function backendName({ namespace = "", service, port }: Backend): string {
+  return `${namespace}/${service}:${port}`;
+}
 
 /** A Service, an Ingress or a route: where clients send requests. */
 export type EntryPoint = KubeObject;
@@ -85,8 +93,9 @@ export class Reachability {
   }
 
   /** Whether a program of a pod takes connections, ready or not. */
-  isListening({ spec, status }: Pod): boolean {
-    const port = spec.containers[0]?.ports?.[0]?.containerPort ?? 0;
+  isListening(pod: Pod): boolean {
+    const { spec, status } = pod;
+    const port = (annotatedContainerOf(pod) ?? spec.containers[0])?.ports?.[0]?.containerPort ?? 0;
     return this.#answers({ ip: status?.podIP ?? "", port, node: spec.nodeName ?? "" });
   }
 
@@ -111,11 +120,13 @@ export class Reachability {
    * and for external clients; for an Ingress, the fraction of its worst backend.
    *
    * @param balancers the state of the load balancers. By default, they notice every change immediately
-   * @param portNames the ports of a Service, of which the worst counts. If there are none, its first port counts
+   * @param portNames the ports of a Service or the backends of an Ingress, of which the worst counts. The default is the
+   *   first port, or all backends
    */
   answeredShare(entryPoint: EntryPoint, balancers = new LoadBalancers(), portNames: readonly string[] = []): number {
     if (hasBackends(entryPoint)) {
       const shares = backendsOf(entryPoint)
+        .filter((backend) => portNames.length === 0 || portNames.includes(backendName(backend)))
         .map((backend) => this.#throughIngress(entryPoint, backend, balancers))
         .filter((share) => share !== null);
       return shares.length === 0 ? 0 : Math.min(...shares);
@@ -136,11 +147,14 @@ export class Reachability {
    * An ingress controller sends each request directly to a ready pod, bypassing the proxies.
    */
   #throughIngress(ingress: KubeObject, backend: Backend, balancers: LoadBalancers): number | null {
-    const service = backendService(ingress, backend, this.#cluster.objects<Service>("services"));
-    const named = service === undefined ? undefined : portOf(service, backend.port);
-    if (service === undefined || named === undefined) return null;
-    // A Service without a selector points outside the cluster, which is not simulated, so assume that it answers.
-    if (Object.keys(service.spec.selector ?? {}).length === 0) return 1;
+    const services = this.#cluster.objects<Service>("services");
+    const given = backendService(ingress, backend, services);
+    if (given === undefined) return null;
+    const service = resolveAlias(given, services);
+    const named = portOf(service, given === service ? backend.port : (portOf(given, backend.port) ?? backend).port);
+    // Nothing outside the cluster is simulated, so assume that it answers.
+    if (named === undefined) return service.spec.type === "ExternalName" ? 1 : null;
+    if (isExternal(service)) return 1;
     const endpoints = this.#namedBy(service, named.name ?? "");
     const key = `${service.metadata.uid} ${named.port}`;
     return this.#shareOf(
@@ -214,16 +228,20 @@ export class Reachability {
 
   /**
    * Whether a program on this runtime accepts connections at the IP address and port. If a container declares the port,
-   * only that container of the pod counts.
+   * or the pod has a {@link CONTAINER_ANNOTATION}, only that container counts.
    */
   #listensOn({ state, config }: Runtime, ip: string, port: number): boolean {
     const { now } = this.#cluster.world;
     const { container } = listenerAt({ state, config, now }, ip, port, "open") ?? {};
     if (container === undefined || container === null) return false;
     this.#pods ??= new Map(this.#cluster.objects<Pod>("pods").map((pod) => [pod.metadata.uid, pod]));
-    const declared = this.#pods
-      .get(container.podUid)
-      ?.spec.containers.find(({ ports }) => ports?.some(({ containerPort }) => containerPort === port));
+    const pod = this.#pods.get(container.podUid);
+    const declares = ({ ports }: Container) => ports?.some(({ containerPort }) => containerPort === port);
+    const annotated = pod && annotatedContainerOf(pod);
+    const declared =
+      pod?.spec.containers.find(declares) ??
+      pod?.spec.initContainers?.filter((one) => "restartPolicy" in one).find(declares) ??
+      annotated;
     if (declared === undefined || declared.name === container.container) return true;
     const containers = state.containers.filter((one) => one.container === declared.name);
     return listenerAt({ state: { ...state, containers }, config, now }, ip, port, "open")?.container != null;
@@ -243,6 +261,10 @@ export class Reachability {
         .map(({ addresses, nodeName = "" }) => ({ ip: addresses[0] ?? "", port: port?.port ?? 0, node: nodeName }));
     });
   }
+}
+
+function annotatedContainerOf({ metadata, spec }: Pod): Container | undefined {
+  return spec.containers.find(({ name }) => name === metadata.annotations?.[CONTAINER_ANNOTATION]);
 }
 
 function ruleFor(rules: readonly PortRule[], portName: string | undefined): PortRule | undefined {

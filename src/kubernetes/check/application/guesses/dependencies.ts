@@ -3,22 +3,10 @@ import type { Container, KubeObject, Service } from "../../../../../models/machi
 import { groupBy } from "../../../../engine/simulator/collections.ts";
 import { displayNameOf } from "../../../cluster/driver/names.ts";
 import { podSpecOf } from "../../../cluster/manifests/index.ts";
-import { containersOf, selects, serviceKey, servingIndexOf } from "../selection.ts";
+import { containersOf, serviceKey, servingIndexOf } from "../selection.ts";
 import { type Configured, lineOf, possibleSettingsOf, type Setting } from "../settings.ts";
 import type { Application, Dependency, Fact, Program, Provider } from "../types.ts";
 import { BROKER_PORTS, imageNameOf, isMonitoring, isScraper, knownProgramOf, STORE_PORTS } from "./known-programs.ts";
-import { isForMetrics } from "./service-roles.ts";
-
-/** Returns the Services that select at least one workload, by `namespace/name`. */
-export function providersIn(
-  objects: readonly KubeObject[],
-  workloads: readonly KubeObject[],
-): ReadonlyMap<string, Provider> {
-  const providers = objects
-    .filter((object): object is Service => object.kind === "Service")
-    .map((service) => ({ service, workloads: workloads.filter((workload) => selects(service, workload)) }));
-  return new Map(providers.filter((one) => one.workloads.length > 0).map((one) => [serviceKey(one.service), one]));
-}
 
 /**
  * Matches the names of optional dependencies, such as metrics, tracing and mail. A program keeps answering when these
@@ -45,27 +33,42 @@ const HOST =
  */
 const SRV_PREFIX = /(?<![\w.-])_[a-z0-9-]+\._(?:tcp|udp)\./g;
 
-/** Returns the Services of other workloads that the settings name, except those that the program can do without. */
+/** Returns the Services of other workloads that the settings name, and says which the program seems to do without. */
 function mentionsIn(workload: KubeObject, containers: readonly Configured[], providers: ReadonlyMap<string, Provider>) {
   const { namespace = "default" } = workload.metadata;
-  return containers.flatMap(({ container, settings }) => {
-    if (container !== containers[0]!.container && OPTIONAL.test(`${container.name} ${imageNameOf(container)}`))
-      return [];
-    // The files of a scraper list its targets.
-    const used = settings.filter(
-      (setting) => !isTurnedOff(setting, settings) && !(setting.kind === "file" && isScraper(container)),
-    );
-    return used.flatMap((setting) =>
+  return containers.flatMap(({ container, settings }, i) => {
+    const isAside = i > 0 && OPTIONAL.test(`${container.name} ${imageNameOf(container)}`);
+    return settings.flatMap((setting) =>
       providersNamedIn(setting, namespace, providers)
-        .filter(({ service, workloads }) => !workloads.includes(workload) && !isOptional(service, setting))
-        .filter((provider) => !isOnlyMonitoring(provider, container))
-        .map((provider) => ({ provider, setting, container })),
+        .filter(({ workloads, isOptional }) => !workloads.includes(workload) && isOptional?.value !== true)
+        .map((provider) => {
+          const isUnlikely =
+            isAside ||
+            provider.workloads.length === 0 ||
+            isTurnedOff(setting, settings) ||
+            // The files of a scraper list its targets.
+            (setting.kind === "file" && isScraper(container)) ||
+            seemsOptional(provider, setting) ||
+            isOnlyMonitoring(provider, container);
+          return { provider, setting, container, isUnlikely };
+        }),
     );
   });
 }
 
 function podsKeyOf({ provider }: { readonly provider: Provider }): string {
-  return provider.workloads.map(displayNameOf).join();
+  return provider.workloads.map(displayNameOf).join() || serviceKey(provider.service);
+}
+
+/** Returns one dependency for each set of pods that the mentions lead to. */
+function weakNeedsOf(
+  mentions: readonly { provider: Provider; setting: Fact<string> | Setting }[],
+): readonly Fact<Dependency>[] {
+  return [...groupBy(mentions, podsKeyOf).values()].map((group) => {
+    const { evidence, field } = group[0]!.setting;
+    const value = [...new Set(group.map(({ provider }) => serviceKey(provider.service)))];
+    return { value, evidence, field: field!, isWeak: true };
+  });
 }
 
 export function inferNeeds(
@@ -74,9 +77,10 @@ export function inferNeeds(
   providers: ReadonlyMap<string, Provider>,
   awaitedHosts: readonly Fact<string>[] = [],
   objects: readonly KubeObject[] = [],
-): readonly Fact<Dependency>[] {
+): Pick<Program, "needs" | "mentions"> {
   const { namespace = "default" } = workload.metadata;
   const found = mentionsIn(workload, containers, providers)
+    .filter(({ isUnlikely }) => !isUnlikely)
     // Files name all sorts of peers, so their other hosts are only possible dependencies.
     .filter(
       ({ provider, setting, container }) =>
@@ -88,11 +92,12 @@ export function inferNeeds(
       isStrong: isStrong(provider, setting, container),
       isLikely: isStrong(provider, asOwn(setting), container),
     }));
-  const awaited = awaitedHosts.flatMap((wait) => {
+  const waits = awaitedHosts.flatMap((wait) => {
     const provider = resolve(wait.value, namespace, providers);
-    if (provider === undefined || provider.workloads.includes(workload)) return [];
+    if (provider === undefined || provider.workloads.includes(workload) || provider.isOptional?.value) return [];
     return [{ provider, setting: wait, isStrong: isStore(provider) && !isBroker(provider) }];
   });
+  const awaited = waits.filter(({ provider }) => provider.workloads.length > 0);
   const byPods = groupBy([...found, ...awaited], podsKeyOf);
   const needs = [...byPods.values()].map((group): Fact<Dependency> => {
     const wait = awaited.find((one) => group.includes(one));
@@ -117,17 +122,25 @@ export function inferNeeds(
     ...one,
     settings: [...one.settings, ...possibleSettingsOf(workload, one.container, objects)],
   }));
-  const further = isClient ? mentionsIn(workload, readers, providers).filter((one) => !byPods.has(podsKeyOf(one))) : [];
-  const possible = [...groupBy(further, podsKeyOf).values()].map((group): Fact<Dependency> => {
-    const { evidence, field } = group[0]!.setting;
-    return {
-      value: [...new Set(group.map(({ provider }) => serviceKey(provider.service)))],
-      evidence,
-      field,
-      isWeak: true,
-    };
-  });
-  return [...needs, ...possible, ...(needs.length > 0 ? needOfDns(workload, providers) : [])];
+  const further = mentionsIn(workload, readers, providers).filter((one) => !byPods.has(podsKeyOf(one)));
+  const possible = further.filter(({ isUnlikely }) => isClient && !isUnlikely);
+  const rest = [...further, ...waits].filter(
+    (one) => !byPods.has(podsKeyOf(one)) && !possible.some((other) => podsKeyOf(other) === podsKeyOf(one)),
+  );
+  // A statement that a Service is not optional makes every mention of it a need.
+  const withStatement = (need: Fact<Dependency>): Fact<Dependency> => {
+    const stated = need.value.map((key) => providers.get(key)!.isOptional).find((one) => one !== null);
+    return stated === undefined ? need : { ...stated, value: need.value };
+  };
+  const mentions = weakNeedsOf(rest).map(withStatement);
+  return {
+    needs: [
+      ...[...needs, ...weakNeedsOf(possible)].map(withStatement),
+      ...mentions.filter(({ isStated }) => isStated),
+      ...(needs.length > 0 ? needOfDns(workload, providers) : []),
+    ],
+    mentions: mentions.filter(({ isStated }) => !isStated),
+  };
 }
 
 /**
@@ -171,11 +184,13 @@ function forwardsBy(container: Container, setting: Setting): boolean {
   return setting.kind === "file" && PROXY_DIRECTIVE.test(lineOf(setting)) && words.some((word) => PROXIES.test(word));
 }
 
-function isOptional(service: Service, { kind, name }: Setting): boolean {
+function seemsOptional(provider: Provider, { kind, name }: Setting): boolean {
   // The name of a release comes first in those of its Services, and may be any word.
-  const lastWords = service.metadata.name.split("-").slice(-2).join("-");
+  const lastWords = provider.service.metadata.name.split("-").slice(-2).join("-");
   return (
-    isForMetrics(service) || OPTIONAL.test(lastWords) || (kind !== "file" && (OPTIONAL.test(name) || LINK.test(name)))
+    provider.isForMetrics ||
+    (OPTIONAL.test(lastWords) && !isStore(provider)) ||
+    (kind !== "file" && (OPTIONAL.test(name) || LINK.test(name)))
   );
 }
 
@@ -276,13 +291,14 @@ export function wrongPortsIn(
 ): readonly { readonly service: Service; readonly port: number }[] {
   if (setting.kind === "file") return [];
   return [...setting.text.matchAll(HOST)].flatMap(({ 1: lead, 2: host = "", 3: digits, 0: all, index }) => {
-    const { service } = resolve(host, namespace, providers) ?? {};
+    const provider = resolve(host, namespace, providers);
     // The tag of an image and the password of a user follow a colon, too.
     const isAddress =
       (lead !== undefined || host.includes(".") || ADDRESS.test(setting.name)) &&
       !/image/i.test(setting.name) &&
       !/[@.]/.test(setting.text.charAt(index + all.length));
-    if (service === undefined || digits === undefined || !isAddress || isOptional(service, setting)) return [];
+    if (provider === undefined || digits === undefined || !isAddress || seemsOptional(provider, setting)) return [];
+    const { service } = provider;
     const port = Number(digits);
     return service.spec.clusterIP === "None" || service.spec.ports?.some((one) => one.port === port)
       ? []
@@ -329,6 +345,6 @@ function needOfDns(workload: KubeObject, providers: ReadonlyMap<string, Provider
       spec.ports?.some(({ port }) => port === 53) &&
       [metadata.name, metadata.labels?.["k8s-app"] ?? ""].some((name) => /^(kube-dns|coredns)$/.test(name)),
   );
-  if (dns === undefined || dns.workloads.includes(workload)) return [];
+  if (!dns?.workloads.length || dns.workloads.includes(workload) || dns.isOptional?.value) return [];
   return [{ value: [serviceKey(dns.service)], evidence: "it looks up host names" }];
 }

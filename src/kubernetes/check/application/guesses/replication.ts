@@ -12,7 +12,7 @@ import { desiredPodCount, podSpecOf } from "../../../cluster/manifests/index.ts"
 import { containersOf } from "../selection.ts";
 import { type Configured, findSetting } from "../settings.ts";
 import type { Fact, Quorum } from "../types.ts";
-import { imageNameOf, isMonitoring, knownProgramOf, STORE_PORTS } from "./known-programs.ts";
+import { imageNameOf, isMonitoring, knownProgramOf } from "./known-programs.ts";
 
 /** Matches settings that are typical of programs built on Raft, and so suggest a quorum. */
 const VOTES = /^-*(\w+_)?(initial[-_]cluster|bootstrap[-_]expect|raft[-_.](peers|join|port|addr\w*|bind\w*))=/i;
@@ -25,18 +25,22 @@ export function inferQuorum(
 ): Fact<Quorum> | null {
   if (workload.kind !== "StatefulSet" && workload.kind !== "Deployment") return null;
   const evidence = containers.map(whyItVotes).find((one) => one !== null);
-  const value = quorumOf([workload, ...objects.filter((other) => isArbiterOf(workload, other))]);
-  return evidence === undefined || desiredPodCount(workload) < 2 ? null : { value, ...evidence };
+  const voters = [workload, ...objects.filter((other) => isArbiterOf(workload, other))];
+  const members = voters.reduce((sum, one) => sum + podCountOf(one, objects), 0);
+  const value = quorumOf(voters.map(displayNameOf), members);
+  return evidence === undefined || podCountOf(workload, objects) < 2 ? null : { value, ...evidence };
 }
 
-/**
- * Returns the quorum that the pods of the given workloads form.
- *
- * @param majority the number of members that have to run. Defaults to more than half of them
- */
-export function quorumOf(workloads: readonly KubeObject[], majority?: number): Quorum {
-  const members = workloads.reduce((sum, workload) => sum + desiredPodCount(workload), 0);
-  return { workloads: workloads.map(displayNameOf), members, majority: majority ?? Math.floor(members / 2) + 1 };
+/** Returns the number of pods that a workload asks for, or to which its autoscaler raises it. */
+export function podCountOf(workload: KubeObject, objects: readonly KubeObject[]): number {
+  return Math.max(desiredPodCount(workload), autoscalerOf(workload, objects)?.spec.minReplicas ?? 0);
+}
+
+/** @param majority the number of members that have to run. Defaults to more than half of them */
+export function quorumOf(workloads: readonly string[], members: number, majority?: number): Quorum {
+  return majority === undefined
+    ? { workloads, members, majority: Math.floor(members / 2) + 1 }
+    : { workloads, members, majority, isFixed: true };
 }
 
 function whyItVotes({ container, field, settings }: Configured): Omit<Fact<never>, "value"> | null {
@@ -72,10 +76,7 @@ const OF_THE_SYSTEM =
   /^\/($|(proc|sys|dev|etc|run|lib|usr|tmp|boot|opt\/cni|var\/(run|log|lib\/(kubelet|docker|containerd)))\b)/;
 /** Matches workload names that suggest a data store. Used for programs whose image is not known. */
 const STORE_NAME = /(^|-)(db|database|redis|valkey|postgres|postgresql|mysql|mariadb|mongo|mongodb)$/;
-const DATA_VOLUME = /^(?!.*(tmp|temp|cache|shared|static))(.*-)?(data|storage|db)$/;
 const EMBEDDED_DATABASE = /sqlite|jdbc:h2:|DB_(TYPE|VENDOR)=h2$/i;
-/** Matches the setting that makes a pod the coordinator of Trino or Presto. */
-const COORDINATOR = /^\s*coordinator=true/im;
 /** Matches a setting that turns leader election off. A flag without a value has an empty text. */
 const NO_ELECTION =
   /leader[-_.]?elect(ion)?([-_.]enabled?)?(?<!disable.*)=(false|0|no|off)\b|(disable[-_.]leader[-_.]?elect(ion)?|leader[-_.]?elect(ion)?[-_.]disabled?)=(true|1|$)/im;
@@ -125,24 +126,13 @@ export function inferSingle(
         field: setting.field,
       };
     const election = findSetting(settings, NO_ELECTION);
-    const role = election ?? findSetting(settings, COORDINATOR);
-    if (role !== undefined)
+    if (election !== undefined)
       return {
-        value: `${election === undefined ? "" : "leader election is off, so "}each pod would act as the only leader`,
-        evidence: role.evidence,
-        field: role.field,
+        value: "leader election is off, so each pod would act as the only leader",
+        evidence: election.evidence,
+        field: election.field,
       };
   }
-  // Many programs mount an emptyDir that they never use, and a connection pooler has the port of its database.
-  const port = containersOf(workload)
-    .flatMap(({ ports = [] }) => ports)
-    .find(({ containerPort }) => STORE_PORTS.includes(containerPort))?.containerPort;
-  if (port !== undefined && hasEmptyDirForData(workload))
-    return {
-      value: `it looks like a store (port ${port}), and ${own}`,
-      evidence: `port ${port} and an emptyDir`,
-      field: volumes,
-    };
   const { name } = workload.metadata;
   if (STORE_NAME.test(name))
     return { value: `it looks like a store (${name}), and ${own}`, evidence: "its name", field: "metadata.name" };
@@ -210,12 +200,6 @@ function mountsOf(workload: KubeObject) {
     readonly mountPath?: string;
     readonly readOnly?: boolean;
   }[];
-}
-
-/** Whether a workload mounts an emptyDir whose name says that it holds data, as a chart without persistence does. */
-function hasEmptyDirForData(workload: KubeObject): boolean {
-  const volumes = volumesOf(workload).filter((one) => "emptyDir" in one && DATA_VOLUME.test(one.name ?? ""));
-  return mountsOf(workload).some(({ name }) => volumes.some((one) => one.name === name));
 }
 
 /** Returns a folder of its node to which a workload writes its own data, or null. */

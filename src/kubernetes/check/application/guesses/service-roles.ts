@@ -48,9 +48,11 @@ export function clientPortsOf(service: Service): NonNullable<Service["spec"]["po
 const EXPORTERS = /exporter|-metrics$/;
 
 /** Whether the figures of a Service show the harm when a workload is down, because its work comes through that Service. */
-export function bringsWorkTo(workload: KubeObject, { service, workloads }: Provider): boolean {
-  if (!workloads.includes(workload) || isForDiagnostics(service) || isOnlyForNames(service, workload)) return false;
-  if (isForMetrics(service)) return EXPORTERS.test(imageNameOf(containersOf(workload)[0]!));
+export function bringsWorkTo(workload: KubeObject, provider: Provider): boolean {
+  const { service, workloads, arePortsStated } = provider;
+  if (!workloads.includes(workload) || isOnlyForNames(service, workload)) return false;
+  if (!arePortsStated && isForDiagnostics(service)) return false;
+  if (provider.isForMetrics) return EXPORTERS.test(imageNameOf(containersOf(workload)[0]!));
   const targets = (service.spec.ports ?? []).map(({ port, targetPort }) => targetPort || port);
   const listens = (one: KubeObject) =>
     declaredPortsOf(one).some(

@@ -28,7 +28,7 @@ export function inferStart(containers: readonly Configured[]): Fact<Duration> | 
       // A guess must not get a container killed that works for its authors.
       value: {
         container: name,
-        seconds: Math.min(seconds, Math.floor(0.8 * allowedStartSeconds(container))),
+        seconds: Math.min(seconds, safeStartSeconds(container)),
         usualSeconds: seconds,
       },
       evidence,
@@ -70,6 +70,11 @@ export function allowedStartSeconds({ startupProbe, livenessProbe }: Container):
   return initialDelaySeconds + (failureThreshold - 1) * periodSeconds;
 }
 
+/** Returns the longest start that leaves a margin before the container's probes kill it. */
+export function safeStartSeconds(container: Container): number {
+  return Math.floor(0.8 * allowedStartSeconds(container));
+}
+
 /**
  * Matches settings that delay a program's shutdown after SIGTERM, as used by Kubernetes' own servers, Traefik, Quarkus,
  * ingress-nginx, CoreDNS and many others.
@@ -88,8 +93,8 @@ export function inferShutdown({ container, settings }: Configured): Fact<Duratio
 }
 
 /**
- * Infers the duration of a preStop hook that the kubelet model cannot interpret, because the hook uses variables or
- * loops, or calls another program.
+ * Infers the duration of a preStop hook that the kubelet model cannot interpret, because the hook is more than
+ * a `sleep` at its start.
  */
 export function inferPreStop({ container, field, settings }: Configured): Fact<Duration> | null {
   const hook = container.lifecycle?.preStop;
@@ -98,12 +103,24 @@ export function inferPreStop({ container, field, settings }: Configured): Fact<D
   const text = command.join(" ");
   const scripts = settings.filter(({ kind, name }) => kind === "file" && text.split(/[\s/;]/).includes(name));
   const whole = withVariables([text, ...scripts.map(lineOf)].join("\n"), settings);
-  const seconds = sleepOf([withoutLoops(whole)]) / 1e6;
-  const literal = sleepOf(command) / 1e6;
-  if (literal > 0 && literal === seconds) return null;
-  const source = seconds === 0 ? "no sleep in the hook" : (scripts[0]?.evidence ?? "a variable in the hook");
-  const evidence = literal > seconds ? "a loop in the hook may end at once" : source;
-  return { value: { container: container.name, seconds }, evidence, field: `${field}.lifecycle.preStop` };
+  const seconds = sleepOf([withoutLoops(whole.replace(/(^|\s)#.*/g, ""))]) / 1e6;
+  const [literal, certainSeconds] = [sleepOf(command) / 1e6, leadingSleepOf(command)];
+  if (literal > 0 && literal === seconds && literal === certainSeconds) return null;
+  const source = seconds === 0 ? "no sleep in the hook" : (scripts[0]?.evidence ?? "the text of the hook");
+  const evidence = literal > seconds ? "a sleep in the hook may be skipped" : source;
+  const value = { container: container.name, seconds, certainSeconds };
+  return { value, evidence, field: `${field}.lifecycle.preStop` };
+}
+
+/** Matches a `sleep` with which a shell script begins, and for which the shell waits. */
+const LEADING_SLEEP = /^\s*(?:set -\w+[;\s]+)?(?:exec )?(?:\S*\/)?sleep +[\d.]+[smh]? *(?:$|;|&&|\n)/;
+
+/** Returns the seconds for which a command sleeps before it does anything else. */
+function leadingSleepOf(command: readonly string[]): number {
+  const [program = "", flags = "", script = ""] = command;
+  const isShell = /(^|\/)\w*sh$/.test(program) && /^-\w*c\w*$/.test(flags);
+  const text = isShell ? script : /(^|\/)sleep$/.test(program) ? command.join(" ") : "";
+  return sleepOf(LEADING_SLEEP.exec(text) ?? []) / 1e6;
 }
 
 /** Matches the start of a shell loop with its condition, or the end of a loop. */

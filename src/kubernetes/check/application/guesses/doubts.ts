@@ -1,0 +1,178 @@
+/**
+ * Lists the guesses that make the figures better than another reading would. A guess that only makes them worse, such
+ * as a quorum or a slow start, cannot be the reason why a limit holds.
+ */
+import type { Container, KubeObject } from "../../../../../models/machinery/kinds/index.ts";
+import { joinNames } from "../../../../engine/narration/text.ts";
+import { displayNameOf } from "../../../cluster/driver/names.ts";
+import { scopeOf } from "../scope.ts";
+import { containersOf, isUnprobed, serviceKey } from "../selection.ts";
+import type { Application, Dependency, Fact, Program, Provider, StatedValues } from "../types.ts";
+import { declaringContainerOf } from "./containers.ts";
+import { safeStartSeconds } from "./timing.ts";
+
+/** A guess with its two readings, each of which `seatrial.expect` can state. */
+export interface Doubt<Key extends keyof StatedValues = keyof StatedValues> {
+  /** The display name of the object that the guess is about. */
+  readonly subject: string;
+  readonly key: Key;
+  /** The reading that the figures use. */
+  readonly assumed: StatedValues[Key];
+  readonly other: StatedValues[Key];
+  /** The other reading, as a clause that follows "if". */
+  readonly clause: string;
+  /** The display names of the workloads whose failures the other reading adds. */
+  readonly exposed: readonly string[];
+  /** Whether it matters only if another guess is wrong too. */
+  readonly isIndirect: boolean;
+}
+
+type Reading = Pick<Doubt, "key" | "assumed" | "other" | "clause"> & Partial<Pick<Doubt, "exposed">>;
+
+/** Returns the doubts on which the figures of the given Services, Ingresses, routes and workloads may depend. */
+export function doubtsAbout(subjects: readonly KubeObject[], application: Application): readonly Doubt[] {
+  const [direct, all] = [scopeOf(subjects, application, "measured"), scopeOf(subjects, application, "named")];
+  const exposedBy = (keys: readonly string[]) => {
+    const services = keys.map((key) => application.hosts.get(key)!.service);
+    return [...scopeOf(services, application, "named").programs.keys()];
+  };
+  const isServing = ({ object }: Program) => [...all.providers].some(({ workloads }) => workloads.includes(object));
+  const programs = [...all.programs.values()].filter(isServing);
+  const shared = sharedMentionsOf(programs.filter(({ object }) => direct.programs.has(displayNameOf(object))));
+  return [
+    ...[...all.programs].flatMap(([subject, program]) =>
+      (isServing(program)
+        ? [...timingsOf(program), ...quorumOf(program), ...needsOf(program, shared, application, exposedBy)]
+        : []
+      ).map((reading) => ({ subject, exposed: [subject], isIndirect: !direct.programs.has(subject), ...reading })),
+    ),
+    ...[...all.providers].flatMap((provider) => {
+      const key = serviceKey(provider.service);
+      const common = { subject: displayNameOf(provider.service), exposed: exposedBy([key]) };
+      const clause = `the programs that name Service ${key} need it`;
+      return [
+        ...portsOf(provider, application).map((one) => ({
+          ...common,
+          ...one,
+          isIndirect: !direct.providers.has(provider),
+        })),
+        ...(shared.includes(key)
+          ? [{ ...common, key: "optional" as const, assumed: true, other: false, clause, isIndirect: false }]
+          : []),
+      ];
+    }),
+  ];
+}
+
+/**
+ * Returns the Services that several programs name and none seems to need, such as a collector of traces. One statement
+ * about such a Service replaces one about each program.
+ */
+function sharedMentionsOf(programs: readonly Program[]): readonly string[] {
+  const keys = programs.flatMap(({ mentions }) => mentions.flatMap(({ value }) => (value.length === 1 ? value : [])));
+  const isNeeded = (key: string) => programs.some(({ needs }) => needs.some(({ value }) => value.includes(key)));
+  return [...new Set(keys)].filter((key) => keys.indexOf(key) < keys.lastIndexOf(key) && !isNeeded(key));
+}
+
+function needsOf(
+  { object, needs, mentions }: Program,
+  shared: readonly string[],
+  { hosts }: Application,
+  exposedBy: (keys: readonly string[]) => readonly string[],
+): readonly Reading[] {
+  // Of several Services for the same pods, a headless one lets the client fail over, as the guess does.
+  const keyOf = ({ value }: Fact<Dependency>) =>
+    value.find((key) => hosts.get(key)?.service.spec.clusterIP === "None") ?? value[0]!;
+  const possible = [...needs, ...mentions].filter(({ isWeak }) => isWeak);
+  const open = possible.filter((need) => !shared.includes(keyOf(need)));
+  if (open.length === 0) return [];
+  const assumed = needs.filter(({ isWeak }) => !isWeak).map(keyOf);
+  const named = joinNames(
+    open.map((need) => `${keyOf(need)} (${need.evidence})`),
+    3,
+  );
+  const clause = `${displayNameOf(object)} also needs ${named}`;
+  return [
+    {
+      key: "needs",
+      assumed,
+      other: [...assumed, ...possible.map(keyOf)],
+      clause,
+      exposed: exposedBy(possible.map(keyOf)),
+    },
+  ];
+}
+
+/** The start that is tried for a program without a probe. It is longer than the pauses between the steps of a rollout. */
+const SLOW_START_SECONDS = 10;
+
+function timingsOf({ object, container, servers, start, shutdown, preStop }: Program): readonly Reading[] {
+  const name = displayNameOf(object);
+  const containers = containersOf(object);
+  const serving = containers.filter((one) => servers.includes(one.name));
+  const isGuessed = ({ value, isStated }: Fact<{ container: string }>) =>
+    !isStated && servers.includes(value.container);
+  const readings: Reading[] = [];
+
+  const hook = preStop.filter(isGuessed).find(({ value }) => value.seconds > value.certainSeconds!);
+  if (hook !== undefined) {
+    const { seconds, certainSeconds = 0 } = hook.value;
+    const clause = `the preStop hook of ${name} takes only ${certainSeconds} s`;
+    readings.push({ key: "preStop", assumed: seconds, other: certainSeconds, clause });
+  }
+
+  const delay = shutdown.find(isGuessed);
+  if (delay !== undefined) {
+    const clause = `${name} stops answering at SIGTERM, in spite of ${delay.evidence}`;
+    readings.push({ key: "shutdown", assumed: delay.value.seconds, other: 0, clause });
+  }
+
+  const assumed = start !== null && isGuessed(start) ? start.value.seconds : 0;
+  const other = Math.min(SLOW_START_SECONDS, ...serving.map(safeStartSeconds));
+  if (!start?.isStated && serving.some(isUnprobed) && other > assumed) {
+    const clause = `${name}, which has no readiness probe, takes ${other} s to start`;
+    readings.push({ key: "start", assumed, other, clause });
+  }
+
+  if (container.isWeak) {
+    const careOf = (one: Container) => Number(one.lifecycle?.preStop !== undefined) + Number(!isUnprobed(one));
+    const [careless] = containers.filter((one) => one.name !== container.value).sort((a, b) => careOf(a) - careOf(b));
+    const clause = `container ${careless!.name} answers for ${name} (${container.evidence})`;
+    readings.push({ key: "container", assumed: container.value, other: careless!.name, clause });
+  }
+  return readings;
+}
+
+/** Doubts the votes of an arbiter, which only its name shows to be one. */
+function quorumOf({ object, quorum }: Program): readonly Reading[] {
+  const [, ...arbiters] = quorum?.value.workloads ?? [];
+  if (quorum === null || arbiters.length === 0) return [];
+  const clause = `${joinNames(arbiters)} does not vote for ${displayNameOf(object)}`;
+  return [{ key: "quorum", assumed: Math.max(1, quorum.value.majority - arbiters.length), other: true, clause }];
+}
+
+/** Doubts that a port is only for monitoring, if that spares it the failures of its container or of its dependencies. */
+function portsOf(
+  { service, workloads, clientPorts, isForMetrics, arePortsStated }: Provider,
+  { programs }: Application,
+): readonly Reading[] {
+  const { ports = [] } = service.spec;
+  const used = isForMetrics ? [] : clientPorts;
+  const unused = ports.filter((port) => !used.includes(port));
+  const serversOf = (some: typeof ports) =>
+    workloads.flatMap((one) =>
+      some.map(({ port, targetPort }) => declaringContainerOf(one, targetPort || port) ?? one),
+    );
+  const hasGuesses = workloads
+    .map((one) => programs.get(displayNameOf(one))!)
+    .some(({ needs, mentions, quorum }) =>
+      [...needs, ...mentions, quorum].some((fact) => fact !== null && !fact.isStated),
+    );
+  const matters =
+    (isForMetrics && hasGuesses) ||
+    (clientPorts.length > 0 && serversOf(unused).some((one) => !serversOf(used).includes(one)));
+  if (arePortsStated || unused.length === 0 || !matters) return [];
+  const numbersOf = (some: typeof ports) => [...new Set(some.map(({ port }) => port))];
+  const clause = `clients use the port ${joinNames(unused.map(({ name, port }) => name || String(port)))} of ${displayNameOf(service)}`;
+  return [{ key: "ports", assumed: numbersOf(used), other: numbersOf(ports), clause }];
+}

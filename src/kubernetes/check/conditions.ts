@@ -1,0 +1,238 @@
+/** Lists what must have been measured for a check to pass. */
+import type { KubeObject, Service } from "../../../models/machinery/kinds/index.ts";
+import { ACTION_PORT, backendKey, backendsOf, hasBackends, isExternal } from "../cluster/driver/ingress.ts";
+import { displayName, displayNameOf } from "../cluster/driver/names.ts";
+import { backendName } from "../cluster/driver/reachability.ts";
+import { declaringContainerOf } from "./application/guesses/containers.ts";
+import type { Application } from "./application/index.ts";
+import { type Scope, scopeOf } from "./application/scope.ts";
+import { serviceKey } from "./application/selection.ts";
+import { lineOfStatement } from "./application/statements.ts";
+import { blockedIn, type Expectation, includesTarget, isDrain, isOfNodes } from "./expectations.ts";
+import { type ModelledState, subjectsToMeasure } from "./experiment.ts";
+import { hasWorkloads } from "./index.ts";
+import type { MeasuredSubjects } from "./meter.ts";
+import { limitsFor } from "./problems.ts";
+import { isKnownTo } from "./report/findings.ts";
+import type { Condition } from "./report/gate.ts";
+import type { CheckResult, IncidentResult } from "./result.ts";
+import { portsWithPods } from "./service-ports.ts";
+import { peaksOf } from "./worst.ts";
+
+interface Check {
+  readonly steady: ModelledState;
+  readonly objects: readonly KubeObject[];
+  readonly facts: Pick<CheckResult, "findings" | "incidents" | "skipped">;
+  readonly expectations: readonly Expectation[];
+  /** The measured services and workloads that have a limit. */
+  readonly limited: readonly string[];
+  readonly baseline: CheckResult | null;
+}
+
+interface Context extends Check {
+  readonly application: Application;
+  readonly watched: MeasuredSubjects;
+}
+
+/** A Service, an Ingress, a route or a workload that has a limit in some incident that was run. */
+interface Subject {
+  readonly object: KubeObject;
+  /** The display name. */
+  readonly name: string;
+  /** The runs in which it has a limit. */
+  readonly runs: readonly IncidentResult[];
+  /** Whether such a limit names it, rather than being one for all Services. */
+  readonly isNamed: boolean;
+  readonly scope: Scope;
+}
+
+export function measurementConditions(check: Check): readonly Condition[] {
+  const { steady, objects, facts } = check;
+  const context = { ...check, application: steady.application!, watched: subjectsToMeasure(steady, objects) };
+  const subjects = objects.flatMap((object) => subjectFor(object, context));
+  return [
+    {
+      id: "workload/running",
+      isMet: hasWorkloads(steady, objects),
+      reason: "Nothing that could be simulated has pods, so there is no verdict.",
+    },
+    {
+      id: "incident/finished",
+      isMet: !facts.skipped?.some(({ isAskedFor }) => isAskedFor),
+      reason: "An incident that --incidents or a limit names could not be run.",
+    },
+    {
+      id: "incident/finished",
+      isMet: (subjects.length === 0 && check.baseline === null) || facts.incidents.every((run) => !run.cutShortBecause),
+      reason: "An incident was cut short, so its figures cannot show that the downtime is acceptable.",
+    },
+    ...generalLimits(context),
+    ...needs(subjects, context),
+    ...subjects.flatMap((subject) => [
+      ...incidents(subject, context),
+      ...(hasBackends(subject.object) ? backends(subject, context) : figures(subject, context)),
+      ...ports(subject, context),
+    ]),
+  ];
+}
+
+function subjectFor(object: KubeObject, { application, expectations, facts }: Context): readonly Subject[] {
+  const name = displayNameOf(object);
+  const isService = object.kind === "Service" && !isExternal(object as Service);
+  if (!isService && !hasBackends(object) && !application.programs.has(name)) return [];
+  const limitsIn = ({ incident }: IncidentResult) =>
+    limitsFor(expectations, isService ? serviceKey(object) : name, incident);
+  const runs = facts.incidents.filter((run) => limitsIn(run).length > 0);
+  const isNamed = runs.flatMap(limitsIn).some(({ service }) => service !== "*");
+  return runs.length === 0 ? [] : [{ object, name, runs, isNamed, scope: scopeOf([object], application, "measured") }];
+}
+
+/** A limit for all Services needs a subject. */
+function generalLimits({ expectations, facts: { incidents }, limited, baseline }: Context): readonly Condition[] {
+  const hasSubject =
+    incidents.length === 0 || limited.length > 0 || incidents.some(({ services }) => services.length > 0);
+  // In a comparison with a baseline that has measured the workers, a limit for outages is the downtime that they may reach.
+  const areCompared =
+    baseline?.revision !== undefined && incidents.some(({ workloads }) => workloads.some((one) => one.hasNoService));
+  return expectations
+    .filter(({ service, most }) => service === "*" && Number.isFinite(most))
+    .map(({ figure, from }) => ({
+      id: "limit/measured",
+      isMet: hasSubject || (areCompared && figure === "outageSeconds"),
+      reason: `The limit for all Services (${from}) applies to nothing, because no Service was measured. Remove it, or give a workload resource its own limit in seatrial.expect.`,
+    }));
+}
+
+/** The incidents with a limit must have hit the pods behind the subject, and must have finished with them. */
+function incidents({ name, runs, isNamed, scope }: Subject, { baseline }: Context): readonly Condition[] {
+  const workloads = [...scope.programs.keys()];
+  const isTarget = ({ target }: IncidentResult) => workloads.some((one) => includesTarget(target, one));
+  const hits = runs.filter((run) => isOfNodes(run.incident) || isTarget(run));
+  const finished = hits.map((run): Condition => {
+    const [stuck] = blockedIn(run).filter((one) =>
+      (isDrain(one) ? (one.unmoved ?? workloads) : [one.by]).some((workload) => workloads.includes(workload)),
+    );
+    const why =
+      stuck === undefined ? `no pod of ${run.target} was replaced` : `the ${stuck.what} is blocked: ${stuck.reason}`;
+    return {
+      id: "incident/finished",
+      // With a baseline, an operation that is newly blocked is a failure, and any other one has been accepted.
+      isMet: stuck === undefined ? !(run.hasMissed && isTarget(run)) : baseline !== null,
+      reason: `${name} has a limit in ${run.incident}, but ${why}.`,
+    };
+  });
+  const reason = `${name} has a limit, but no incident with that limit affects its pods. Give it a limit in another incident.`;
+  return [...finished, { id: "incident/finished", isMet: hits.length > 0 || !isNamed, reason }];
+}
+
+/** Returns the condition that a Service answers without any fault, so that the figures include it. */
+function answering(key: string, isMeasured: boolean, reason: string, { application, baseline }: Context): Condition {
+  const subject = `Service ${key}`;
+  const wasSilent =
+    baseline?.loaded.some((one) => displayName(one) === subject) &&
+    !peaksOf(baseline.incidents).some(({ service }) => service === key);
+  return {
+    id: "limit/measured",
+    isMet: isMeasured || wasSilent === true || application.hosts.get(key)?.isOptional?.value === true,
+    reason: `${reason} Give that Service a pod, or state that the limits may leave it out.`,
+    statement: lineOfStatement({ subject, key: "optional", value: true }),
+  };
+}
+
+function isMeasured(key: string, { watched }: Context): boolean {
+  return watched.services.some((one) => !hasBackends(one) && serviceKey(one) === key);
+}
+
+/** A Service must have figures. A workload without figures is a failure already, because a limit names it. */
+function figures({ object, name }: Subject, context: Context): readonly Condition[] {
+  const key = serviceKey(object);
+  const reason = `${name} has a limit, but no simulated pod answers it even without a fault.`;
+  return object.kind === "Service" ? [answering(key, isMeasured(key, context), reason, context)] : [];
+}
+
+function backends({ object, name }: Subject, context: Context): readonly Condition[] {
+  const { application, watched, baseline, facts } = context;
+  return backendsOf(object)
+    .filter(({ port }) => port !== ACTION_PORT)
+    .map((backend) => {
+      const isAnswering = watched.ports!.get(object)?.includes(backendName(backend)) === true;
+      const { service } = application.hosts.get(backendKey(object, backend)) ?? {};
+      const reason = `${name} has a limit, but its backend ${backend.service}:${backend.port} answers nothing even without a fault.`;
+      const missing = facts.findings.find(
+        (one) =>
+          one.id === "no-backend" && displayName(one) === name && one.key === `${backend.service}:${backend.port}`,
+      );
+      if (service !== undefined && missing === undefined)
+        return answering(serviceKey(service), isAnswering, reason, context);
+      return {
+        id: "limit/measured",
+        isMet: isAnswering || (baseline !== null && missing !== undefined && isKnownTo(baseline, missing)),
+        reason: `${reason} Correct that backend, or add its Service to the manifests.`,
+      };
+    });
+}
+
+/** Every stated need must answer, and so must each Service that a program behind a limit may need. */
+function needs(subjects: readonly Subject[], context: Context): readonly Condition[] {
+  const { application, watched, objects } = context;
+  const entryPoints = subjects.flatMap(({ object, name }) => (application.programs.has(name) ? [] : object));
+  const { programs } = scopeOf(entryPoints, application, "named");
+  // An ExternalName inside the cluster that leads to none of the manifests' Services may fail in any incident.
+  const isOutside = (key: string) =>
+    objects.some(
+      (one) =>
+        one.kind === "Service" &&
+        serviceKey(one) === key &&
+        isExternal(one as Service) &&
+        !/\.svc(\.|$)/.test((one as Service).spec.externalName ?? ""),
+    );
+  return watched.workloads.flatMap(({ object }) => {
+    const name = displayNameOf(object);
+    const { needs, mentions } = application.programs.get(name)!;
+    return [...needs, ...mentions].flatMap(({ value, evidence, isStated }): readonly Condition[] => {
+      const isMet = value.some((key) => isMeasured(key, context) || isOutside(key));
+      const need = `Service ${value[0]} (${evidence}), which no simulated pod answers even without a fault`;
+      if (!isStated)
+        return programs.has(name) ? [answering(value[0]!, isMet, `${name} may need ${need}.`, context)] : [];
+      const reason = `${name} needs ${need}, so the figures leave it out. Give that Service a pod, or remove it from needs.`;
+      return [{ id: "limit/measured", isMet, reason }];
+    });
+  });
+}
+
+/** The ports that clients use must have pods, and a container that listens on them. */
+function ports({ name, scope }: Subject, { application, steady, facts, baseline }: Context): readonly Condition[] {
+  return [...scope.providers].flatMap(({ service, workloads, clientPorts }) =>
+    clientPorts.flatMap(({ name: portName = "", port, targetPort }): readonly Condition[] => {
+      const [subject, withPods] = [displayNameOf(service), portsWithPods(service, steady.trial)];
+      const owner = workloads.find((one) => declaringContainerOf(one, targetPort || port));
+      const which = subject === name ? `its port ${port}` : `the port ${port} of ${subject}`;
+      if (owner !== undefined)
+        return [
+          {
+            id: "limit/measured",
+            // A Service without any pod has a condition of its own.
+            isMet: withPods.includes(portName) || withPods.length === 0,
+            reason: `${name} has a limit, but ${which} was not measured, because ${displayNameOf(owner)} has no pod. Give it a pod, or remove the port.`,
+          },
+        ];
+      const warning = facts.findings.find(
+        (one) =>
+          one.id === "undeclared-port" &&
+          one.severity === "warning" &&
+          displayName(one) === subject &&
+          one.key === (portName || String(port)),
+      );
+      if (warning === undefined) return [];
+      return workloads.map((workload) => {
+        const { container } = application.programs.get(displayNameOf(workload))!;
+        return {
+          id: "limit/certain",
+          isMet: container.isStated === true || (baseline !== null && isKnownTo(baseline, warning)),
+          reason: `${name} has a limit, but ${which} leads to the port ${targetPort || port}, which ${displayNameOf(workload)} does not declare. Correct the port, or state the container that listens on it.`,
+          statement: lineOfStatement({ subject: displayNameOf(workload), key: "container", value: container.value }),
+        };
+      });
+    }),
+  );
+}
