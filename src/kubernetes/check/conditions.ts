@@ -1,29 +1,32 @@
 /** Lists what must have been measured for a check to pass. */
+
 import type { KubeObject, Service } from "../../../models/machinery/kinds/index.ts";
 import { ACTION_PORT, backendKey, backendsOf, hasBackends, isExternal } from "../cluster/driver/ingress.ts";
 import { displayName, displayNameOf } from "../cluster/driver/names.ts";
 import { backendName } from "../cluster/driver/reachability.ts";
 import { declaringContainerOf } from "./application/guesses/containers.ts";
-import type { Application } from "./application/index.ts";
+import type { Application, Statement } from "./application/index.ts";
 import { type Scope, scopeOf } from "./application/scope.ts";
 import { serviceKey } from "./application/selection.ts";
 import { lineOfStatement } from "./application/statements.ts";
 import { blockedIn, type Expectation, includesTarget, isDrain, isOfNodes } from "./expectations.ts";
 import { type ModelledState, subjectsToMeasure } from "./experiment.ts";
+import { IGNORED_BY_FIGURES } from "./findings/keys.ts";
 import { hasWorkloads } from "./index.ts";
 import type { MeasuredSubjects } from "./meter.ts";
 import { limitsFor } from "./problems.ts";
 import { isKnownTo } from "./report/findings.ts";
 import type { Condition } from "./report/gate.ts";
-import type { CheckResult, IncidentResult } from "./result.ts";
+import type { CheckResult, Finding, IncidentResult } from "./result.ts";
 import { portsWithPods } from "./service-ports.ts";
 import { peaksOf } from "./worst.ts";
 
 interface Check {
   readonly steady: ModelledState;
   readonly objects: readonly KubeObject[];
-  readonly facts: Pick<CheckResult, "findings" | "incidents" | "skipped">;
+  readonly facts: Pick<CheckResult, "findings" | "incidents">;
   readonly expectations: readonly Expectation[];
+  readonly statements: readonly Statement[];
   /** The measured services and workloads that have a limit. */
   readonly limited: readonly string[];
   readonly baseline: CheckResult | null;
@@ -47,7 +50,7 @@ interface Subject {
 }
 
 export function measurementConditions(check: Check): readonly Condition[] {
-  const { steady, objects, facts } = check;
+  const { steady, objects } = check;
   const context = { ...check, application: steady.application!, watched: subjectsToMeasure(steady, objects) };
   const subjects = objects.flatMap((object) => subjectFor(object, context));
   return [
@@ -56,22 +59,13 @@ export function measurementConditions(check: Check): readonly Condition[] {
       isMet: hasWorkloads(steady, objects),
       reason: "Nothing that could be simulated has pods, so there is no verdict.",
     },
-    {
-      id: "incident/finished",
-      isMet: !facts.skipped?.some(({ isAskedFor }) => isAskedFor),
-      reason: "An incident that --incidents or a limit names could not be run.",
-    },
-    {
-      id: "incident/finished",
-      isMet: (subjects.length === 0 && check.baseline === null) || facts.incidents.every((run) => !run.cutShortBecause),
-      reason: "An incident was cut short, so its figures cannot show that the downtime is acceptable.",
-    },
     ...generalLimits(context),
     ...needs(subjects, context),
     ...subjects.flatMap((subject) => [
       ...incidents(subject, context),
       ...(hasBackends(subject.object) ? backends(subject, context) : figures(subject, context)),
       ...ports(subject, context),
+      ...warnings(subject, context),
     ]),
   ];
 }
@@ -200,39 +194,40 @@ function needs(subjects: readonly Subject[], context: Context): readonly Conditi
   });
 }
 
-/** The ports that clients use must have pods, and a container that listens on them. */
-function ports({ name, scope }: Subject, { application, steady, facts, baseline }: Context): readonly Condition[] {
-  return [...scope.providers].flatMap(({ service, workloads, clientPorts }) =>
-    clientPorts.flatMap(({ name: portName = "", port, targetPort }): readonly Condition[] => {
-      const [subject, withPods] = [displayNameOf(service), portsWithPods(service, steady.trial)];
+/** The ports that clients use must have pods. The rule `unknown-port` reports the named ports that no workload declares. */
+function ports({ name, scope }: Subject, { steady }: Context): readonly Condition[] {
+  return [...scope.providers].flatMap(({ service, workloads, clientPorts }) => {
+    const withPods = portsWithPods(service, steady.trial);
+    return clientPorts.flatMap(({ name: portName = "", port, targetPort }): readonly Condition[] => {
       const owner = workloads.find((one) => declaringContainerOf(one, targetPort || port));
-      const which = subject === name ? `its port ${port}` : `the port ${port} of ${subject}`;
-      if (owner !== undefined)
-        return [
-          {
-            id: "limit/measured",
-            // A Service without any pod has a condition of its own.
-            isMet: withPods.includes(portName) || withPods.length === 0,
-            reason: `${name} has a limit, but ${which} was not measured, because ${displayNameOf(owner)} has no pod. Give it a pod, or remove the port.`,
-          },
-        ];
-      const warning = facts.findings.find(
-        (one) =>
-          one.id === "undeclared-port" &&
-          one.severity === "warning" &&
-          displayName(one) === subject &&
-          one.key === (portName || String(port)),
-      );
-      if (warning === undefined) return [];
-      return workloads.map((workload) => {
-        const { container } = application.programs.get(displayNameOf(workload))!;
-        return {
-          id: "limit/certain",
-          isMet: container.isStated === true || (baseline !== null && isKnownTo(baseline, warning)),
-          reason: `${name} has a limit, but ${which} leads to the port ${targetPort || port}, which ${displayNameOf(workload)} does not declare. Correct the port, or state the container that listens on it.`,
-          statement: lineOfStatement({ subject: displayNameOf(workload), key: "container", value: container.value }),
-        };
-      });
-    }),
-  );
+      // A Service without any pod has a condition of its own.
+      if (owner === undefined || withPods.length === 0) return [];
+      const which =
+        displayNameOf(service) === name ? `its port ${port}` : `the port ${port} of ${displayNameOf(service)}`;
+      const reason = `${name} has a limit, but ${which} was not measured, because ${displayNameOf(owner)} has no pod. Give it a pod, or remove the port.`;
+      return [{ id: "limit/measured", isMet: withPods.includes(portName), reason }];
+    });
+  });
+}
+
+/** No warning may say that something behind the subject does not work at all, because the figures assume that it does. */
+function warnings({ name, scope }: Subject, { facts, statements, baseline }: Context): readonly Condition[] {
+  const services = [...scope.providers].map(({ service }) => service);
+  const names = [...scope.programs.keys(), ...services.map(displayNameOf)];
+  const isBehind = ({ kind, namespace, name, key }: Finding) =>
+    kind !== "NetworkPolicy"
+      ? names.includes(displayName({ kind, namespace, name }))
+      : services.some((one) => key?.split(" ").includes(serviceKey(one)) ?? one.metadata.namespace === namespace);
+  return facts.findings
+    .filter((one) => one.severity === "warning" && IGNORED_BY_FIGURES.includes(one.id) && isBehind(one))
+    .map((finding) => {
+      const subject = displayName(finding);
+      const stated = statements.flatMap((one) => (one.key === "harmless" && one.subject === subject ? one.value : []));
+      return {
+        id: "limit/certain",
+        isMet: stated.includes(finding.id) || (baseline !== null && isKnownTo(baseline, finding)),
+        reason: `${name} has a limit, but the figures ignore this warning: ${subject} ${finding.text}.`,
+        statement: lineOfStatement({ subject, key: "harmless", value: [finding.id] }),
+      };
+    });
 }

@@ -12,6 +12,7 @@ import { UsageError } from "../../runner/loader/usage-error.ts";
 import type { Statement } from "./application/index.ts";
 import {
   type Described,
+  isOnlyHarmless,
   isStatedKey,
   isWorkloadName,
   LIMITS_OF_WORKLOADS,
@@ -77,7 +78,8 @@ export function loadStatements(
   const { documents, isComplete } = documentsFor(paths, files, named);
   const statements = documents.flatMap((document) => statementsIn(document, objects, isComplete));
   assertConsistent(
-    statements,
+    // These lists add up.
+    statements.filter(({ key }) => key !== "harmless"),
     ({ subject, key }) => `${subject} ${key}`,
     ({ value }) => value,
   );
@@ -150,6 +152,7 @@ function expectationsIn(document: SourceDocument, known: Known, isComplete: bool
   if (!isObject(document.value))
     reject([], "expected services with what is expected of each, such as shop/web: { outage: 30s }");
   for (const [name, value] of entriesOf(document.value)) {
+    if (isOnlyHarmless(value)) continue;
     const isWorkload = isWorkloadName(name);
     const service = name.includes(" ")
       ? withNamespace(name)

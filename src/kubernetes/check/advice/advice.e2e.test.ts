@@ -43,7 +43,7 @@ test("advice that does not help is dropped", async () => {
   const pinned = app("db", { kind: "StatefulSet", spec, pod: { nodeSelector: { "kubernetes.io/hostname": "n2" } } });
   const lost = await check([...nodesIn("ab"), ...pinned], { incidents: ["node-lost"] });
   expect(lost.riskOf("db").advice).toMatchObject([{ outcome: "no-help", effect: { seconds: null } }]);
-  expect(lost.linesOf("db")).toMatch(/^cause: .*\nno fix found: .*down forever in node-lost \(.*\)$/);
+  expect(lost.linesOf("db")).toMatch(/^no fix found: .*down forever in node-lost \(.*\)$/);
   const killed = await check([...nodesIn("ab"), ...large], { incidents: ["node-restarted"] });
   expect(killed.riskOf("web").fix).toBeUndefined();
   expect(killed.linesOf("web")).toContain("it is not started");

@@ -7,6 +7,7 @@ import { didYouMean } from "../../../engine/narration/nearest.ts";
 import type { SourceDocument } from "../../../runner/loader/document.ts";
 import { displayName, type ObjectName } from "../../cluster/driver/names.ts";
 import { SERVING_KINDS } from "../../cluster/driver/workloads.ts";
+import { IGNORED_BY_FIGURES } from "../findings/keys.ts";
 import type { StatedValues, Statement } from "./types.ts";
 
 const SECONDS_MAX = 1800;
@@ -23,6 +24,7 @@ const SUBJECTS = {
   workload: "a workload resource, such as Deployment shop/web",
   route: "an Ingress or a route, such as Ingress shop/web",
   service: "a Service, such as shop/web",
+  object: "the object that has the warning",
 };
 
 const BOOLEAN = { expected: "true or false", parse: (value: unknown) => (typeof value === "boolean" ? value : null) };
@@ -68,19 +70,29 @@ const SHAPES: { readonly [Key in keyof StatedValues]: Shape<StatedValues[Key]> }
       Array.isArray(value) && value.every((port) => typeof port === "string" || Number.isInteger(port)) ? value : null,
   },
   optional: { ...BOOLEAN, of: "service" },
+  harmless: {
+    of: "object",
+    expected: `a list of some of ${IGNORED_BY_FIGURES.join(", ")}`,
+    parse: (value) => (Array.isArray(value) && value.every((id) => IGNORED_BY_FIGURES.includes(id)) ? value : null),
+  },
 };
 
 /** The figures of a workload that may have a limit. */
 export const LIMITS_OF_WORKLOADS: readonly string[] = ["outage", "recovered"];
 
 const OF_WORKLOADS = [
-  ...Object.entries(SHAPES).flatMap(([key, { of }]) => (of === "workload" ? key : [])),
+  ...Object.entries(SHAPES).flatMap(([key, { of }]) => (of === "workload" || of === "object" ? key : [])),
   ...LIMITS_OF_WORKLOADS,
 ];
 
 /** Adds the namespace `default` to a name such as `Deployment web`. */
 export function withNamespace(workload: string): string {
   return workload.includes("/") ? workload : workload.replace(" ", " default/");
+}
+
+/** Whether an entry only dismisses warnings. It may then name an object of any kind. */
+export function isOnlyHarmless(facts: unknown): boolean {
+  return isObject(facts) && Object.keys(facts).join() === "harmless";
 }
 
 export function isStatedKey(key: string): key is keyof StatedValues {
@@ -121,7 +133,7 @@ export function statementsIn(
     const isWorkload = isWorkloadName(name);
     const of = isWorkload ? "workload" : name.includes(" ") ? "route" : "service";
     const subject = name === "*" ? name : withNamespace(of === "service" ? `Service ${name}` : name);
-    if (isWorkload && isComplete && !names.includes(subject))
+    if ((isWorkload || isOnlyHarmless(facts)) && name !== "*" && isComplete && !names.includes(subject))
       return reject([name], `there is no ${subject}${didYouMean(subject, names)}`);
     if (!isObject(facts)) return isWorkload ? reject([name], "expected facts, such as { start: 30s }") : [];
     return Object.entries(facts).flatMap(([key, given]): readonly Statement[] => {
@@ -130,8 +142,8 @@ export function statementsIn(
       if (isWorkload && !OF_WORKLOADS.includes(key) && (isStatedKey(key) || !isObject(given)))
         return reject(path, `unknown name${didYouMean(key, OF_WORKLOADS)}: expected one of ${OF_WORKLOADS.join(", ")}`);
       if (!isStatedKey(key)) return [];
-      // The ports and the role of one Service say nothing about the others.
-      if (name === "*" ? SHAPES[key].of === "service" : SHAPES[key].of !== of)
+      // Only the behaviour of programs and controllers can be the same for all.
+      if (!(name === "*" ? ["workload", "route"] : [of, "object"]).includes(SHAPES[key].of))
         return reject(path, `expected under the name of ${SUBJECTS[SHAPES[key].of]}`);
       const value = SHAPES[key].parse(given, / (.*)\//.exec(subject)?.[1] ?? "default");
       if (value === null) return reject(path, `expected ${SHAPES[key].expected}, not ${JSON.stringify(given)}`);

@@ -117,6 +117,8 @@ export interface StatedValues {
   /** The ports of a Service that its clients use, by name or number. */
   readonly ports: readonly (string | number)[];
   readonly optional: boolean;
+  /** The ids of the rules whose warnings about an object are mistaken. */
+  readonly harmless: readonly string[];
 }
 
 export type Stated = <Key extends keyof StatedValues>(key: Key) => Fact<StatedValues[Key]> | null;

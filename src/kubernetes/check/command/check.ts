@@ -108,7 +108,7 @@ export async function checkManifests(
     facts.problems.length > 0
       ? []
       : [
-          ...measurementConditions({ steady, objects, facts, expectations, limited, baseline }),
+          ...measurementConditions({ steady, objects, facts, expectations, statements, limited, baseline }),
           ...(await guessConditions({ ...checked, limited, baseline, workers: options.workers })),
         ];
   const { verdict, gate } = decideCheck(facts, limited, baseline, conditions);

@@ -68,6 +68,16 @@ export function decideCheck(
   const isComparable = uncompared.every((one) => OF_THE_MODEL.includes(one.id) || needsRevision(one));
   const all: readonly Condition[] = [
     ...conditions,
+    {
+      id: "incident/finished",
+      isMet: !facts.skipped?.some(({ isAskedFor }) => isAskedFor),
+      reason: "An incident that --incidents or a limit names could not be run.",
+    },
+    {
+      id: "incident/finished",
+      isMet: (limited.length === 0 && baseline === null) || facts.incidents.every((run) => !run.cutShortBecause),
+      reason: "An incident was cut short, so its figures cannot show that the downtime is acceptable.",
+    },
     { id: "baseline/comparable", isMet: isComparable, reason: "Write the baseline again with this release." },
   ];
   // The run is that of the fault-free start. Each condition is a subject of its own, so none can make up for another.

@@ -3,11 +3,13 @@
  * the measured downtime.
  */
 
+import { sleepOf } from "../../../../../models/machinery/commands.ts";
 import { joinNames } from "../../../../engine/narration/text.ts";
 import { entryPointName } from "../../../cluster/driver/ingress.ts";
 import { displayName, type ObjectName, objectNameOf } from "../../../cluster/driver/names.ts";
 import { includesTarget } from "../../expectations.ts";
 import type { Guess, IncidentResult } from "../../result.ts";
+import { containersOf } from "../selection.ts";
 import type { Application, Fact, Program } from "../types.ts";
 
 export function guessesIn(
@@ -61,6 +63,9 @@ function guessesAbout(
     services.some(({ namespace, name }) => program.services.includes(`${namespace}/${name}`)),
   );
   const dropsRequests = figures.some(({ decidingField }) => decidingField?.endsWith("lifecycle.preStop"));
+  // A reader expects a hook to take as long as its text sleeps.
+  const writtenSeconds = (container: string) =>
+    sleepOf(containersOf(object).find((one) => one.name === container)?.lifecycle?.preStop?.exec?.command ?? []) / 1e6;
   const about = (fact: Fact<unknown>, assumed: string, statement: string) => guess(name, fact, assumed, statement);
   const timing = [
     ...(start === null
@@ -70,7 +75,7 @@ function guessesAbout(
       about(fact, `answers for ${fact.value.seconds} s after SIGTERM`, `shutdown: ${fact.value.seconds}s`),
     ),
     ...preStop
-      .filter(({ value }) => value.seconds > 0 || dropsRequests)
+      .filter(({ value }) => (value.seconds > 0 ? value.seconds !== writtenSeconds(value.container) : dropsRequests))
       .flatMap((fact) =>
         about(
           fact,

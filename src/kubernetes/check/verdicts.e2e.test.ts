@@ -1,0 +1,122 @@
+/** Tests that a limit holds only if it was measured, and never because of a guess. */
+import { describe, expect, test } from "vitest";
+import { app, check } from "../../../test/check.ts";
+import { BROKEN, type Draft, draftOf, type Edit, EQUIVALENT, sound, WORSE } from "../../../test/check-relations.ts";
+import { renderUnmet } from "./report/summary.ts";
+import { checkAsJunit, checkAsMarkdown } from "./reports.ts";
+
+const checkDraft = ({ objects, incident, lines }: Draft) =>
+  check(objects, { incidents: [incident] }, { "seatrial.expect": lines.join("\n") });
+const outageIn =
+  (incident: string): Edit =>
+  (draft) =>
+    draft.limit(incident, "outage: 0s");
+
+test.each<[string, Draft]>([
+  ["a backend without pods", draftOf([BROKEN.balancer, WORSE.operatedBackend])],
+  ["a backend with another name", draftOf([BROKEN.balancer, EQUIVALENT.backendByAlias])],
+  ["the deletion of two pods", draftOf([outageIn("pod-killed+pod-killed"), ({ main }) => delete main["lifecycle"]])],
+  ["a port for telemetry and a stated need", draftOf([BROKEN.statedNeed], { port: "telemetry" })],
+  ["a sidecar and a stated start", draftOf([BROKEN.slow, EQUIVALENT.sidecarFirst])],
+  ["a sidecar and an undeclared port", draftOf([BROKEN.abrupt, EQUIVALENT.sidecarFirst, EQUIVALENT.undeclaredPort])],
+  ["a release named webmail", draftOf([BROKEN.guessedNeed], { web: "webmail", db: "webmail-db" })],
+  ["a database with another name", draftOf([BROKEN.guessedNeed, EQUIVALENT.hostByAlias])],
+  ["a guessed quorum and an autoscaler", draftOf([BROKEN.guessedQuorum, EQUIVALENT.autoscaler])],
+  ["a stated quorum and an autoscaler", draftOf([BROKEN.statedQuorum, EQUIVALENT.autoscaler])],
+])("a limit is exceeded with %s", async (_, draft) => {
+  const { result } = await checkDraft(draft);
+  expect(result.problems).toMatchObject([{ incident: draft.incident, text: expect.stringContaining("more than") }]);
+});
+
+const partitioned: Edit = ({ web }) => {
+  web["kind"] = "StatefulSet";
+  web["spec"].updateStrategy = { rollingUpdate: { partition: 2 } };
+};
+
+test.each<[string, Draft]>([
+  ["the rollout of Deployment default/web is blocked", draftOf([BROKEN.abrupt, WORSE.fullQuota])],
+  ["is blocked: the budget needs 1 healthy pod", draftOf([BROKEN.lone, WORSE.blockingBudget])],
+  ["no pod of StatefulSet default/web was replaced", draftOf([BROKEN.abrupt, partitioned])],
+  [
+    "may need Service default/db (env DB_HOST), which no simulated pod",
+    draftOf([BROKEN.guessedNeed, WORSE.noDatabase]),
+  ],
+  ["may need Service default/db", draftOf([BROKEN.guessedNeed, WORSE.lostDatabase])],
+  ["its backend gone:8080 answers nothing", draftOf([BROKEN.balancer, WORSE.missingBackend])],
+])("a limit is undecided if the report says: %s", async (reason, draft) => {
+  const { result } = await checkDraft(draft);
+  expect([result.verdict, result.gate!.undecided]).toEqual(["unknown", expect.stringContaining(reason)]);
+});
+
+describe("a limit that holds only by an assumption is undecided until the printed line is appended", () => {
+  const withoutProbe: Edit = (draft) => {
+    WORSE.noProbe(draft);
+    draft.limit("rollout", "outage: 0s");
+  };
+  const withDelay: Edit = ({ main }) => Object.assign(main, { args: ["--shutdown-delay=5s"] });
+  const hidden = [EQUIVALENT.sidecarFirst, EQUIVALENT.undeclaredPort, EQUIVALENT.execProbe];
+  const withAbruptSidecar: Edit = ({ pod }) => pod["containers"].push({ name: "side", image: "side:1" });
+  const withPolicy: Edit = (draft) => {
+    draft.addWorkload("db", 2, 5432);
+    draft.nameDatabase("DB_HOST");
+    const spec = {
+      podSelector: { matchLabels: { app: "db" } },
+      policyTypes: ["Ingress"],
+      ingress: [{ ports: [{ port: 1 }] }],
+    };
+    draft.add("networking.k8s.io/v1", "NetworkPolicy", "wall", { spec });
+  };
+  const withTracing: Edit = (draft) => {
+    const env = [{ name: "TRACING_HOST", value: "db" }];
+    draft.addDatabase(4317);
+    draft.addWorkload("api", 2)[0]["spec"].template.spec.containers[0].env = env;
+    draft.main["env"] = [...env, { name: "API_HOST", value: "api" }];
+    draft.limit("pod-killed", "outage: 0s");
+    draft.state("start: 0s");
+  };
+
+  test.each<[string, Draft]>([
+    ["Deployment default/web: { preStop: 10s }", draftOf([BROKEN.abrupt, EQUIVALENT.sleepInBranch])],
+    ["Deployment default/web: { shutdown: 5s }", draftOf([BROKEN.abrupt, withDelay])],
+    ["Deployment default/web: { start: 0s }", draftOf([withoutProbe])],
+    ["Deployment default/web: { container: main }", draftOf([sound, ...hidden, withAbruptSidecar])],
+    // The second guess, about the shutdown, decides nothing. The file already has a line for the Deployment.
+    [
+      "Deployment default/web: { needs: [] }",
+      draftOf([BROKEN.guessedBackend, withDelay, (draft) => draft.state("start: 0s")], { db: "mail" }),
+    ],
+    ["default/web: { ports: [8080] }", draftOf([BROKEN.secondPort, EQUIVALENT.secondPortTelemetry])],
+    ["default/db: { optional: true }", draftOf([withTracing])],
+    ["default/web: { harmless: [undeclared-port] }", draftOf([sound, WORSE.wrongTarget])],
+    ["NetworkPolicy default/wall: { harmless: [policy-blocks-service] }", draftOf([sound, withPolicy])],
+    ["default/graphs: { optional: true }", draftOf([sound, WORSE.operatedBackend])],
+  ])("%s", async (line, draft) => {
+    const { result } = await checkDraft(draft);
+    expect(result.gate!.unmet).toMatchObject([{ statement: line }]);
+    for (const report of [checkAsJunit, checkAsMarkdown]) expect(report(result, [])).toContain(line);
+    draft.lines.push(...renderUnmet(result).trim().split("\n").slice(1));
+    expect((await checkDraft(draft)).result.verdict).toBe("holds");
+  });
+});
+
+test("a missing readiness probe is the cause if a rollout outruns a quorum", async () => {
+  const riskWith = async (container: object) => {
+    const store = app("store", { kind: "StatefulSet", spec: { replicas: 3 }, container });
+    const files = { "seatrial.expect": "StatefulSet store: { quorum: true }" };
+    return (await check(store, { incidents: ["rollout"] }, files)).riskOf("store");
+  };
+  expect((await riskWith({})).cause).toContain("readinessProbe");
+  expect(await riskWith({ readinessProbe: { tcpSocket: { port: 80 } } })).toBeUndefined();
+});
+
+test.each([
+  ["Deployment web: { container: mian }", /expect:1:\d+: .*container: expected one of main, not "mian"/],
+  ["web: { ports: [80] }", /expect:1:\d+: .*ports: expected one of main, 8080, not 80/],
+  ["web: { optional: yes }", /expect:1:\d+: .*optional: expected true or false/],
+  ["web: { harmless: [downtime] }", /expect:1:\d+: .*harmless: expected a list of some of undeclared-port, /],
+  ["*: { optional: true }", /expect:1:\d+: .*expected under the name of a Service/],
+  ["web: { outage: 1m }\ndefault/web: { outage: 0s }", /expect:2: contradicts .*expect:1:/],
+  ["Deployment web: { start: 1s }\nDeployment web: { start: 40s }", /expect:2: contradicts .*expect:1:/],
+])("%j is refused", async (line, message) => {
+  await expect(checkDraft(draftOf([({ lines }) => lines.push(line)]))).rejects.toThrow(message);
+});
