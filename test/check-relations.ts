@@ -235,6 +235,7 @@ export const EQUIVALENT = {
     for (const { backend } of pathsOf(draft))
       if (backend.service.name === draft.names.web) backend.service.name = "front-name";
   },
+  className: ({ ingress }) => Object.assign(ingress?.["spec"] ?? {}, { ingressClassName: "internet" }),
   sleepInBranch: idleHook("if false; then sleep 10; fi"),
   sleepAfterOr: idleHook("true || sleep 10"),
   sleepInComment: idleHook("# sleep 10\ntrue"),
@@ -254,7 +255,7 @@ export const WORSE = {
     }),
   fullQuota: (draft) =>
     draft.incident === "rollout" && draft.add("v1", "ResourceQuota", "quota", { spec: { hard: { pods: "2" } } }),
-  noGrace: ({ pod }) => Object.assign(pod, { terminationGracePeriodSeconds: 0 }),
+  noGrace: ({ pod, main }) => delete main["lifecycle"] && Object.assign(pod, { terminationGracePeriodSeconds: 0 }),
   recreate: ({ web }) => web["kind"] === "Deployment" && Object.assign(web["spec"], { strategy: { type: "Recreate" } }),
   noProbe: ({ main }) => delete main["readinessProbe"],
   wrongSelector: ({ service }) => Object.assign(service["spec"], { selector: { tier: "none" } }),

@@ -9,7 +9,7 @@ import type { Application, Statement } from "./application/index.ts";
 import { type Scope, scopeOf } from "./application/scope.ts";
 import { serviceKey } from "./application/selection.ts";
 import { lineOfStatement } from "./application/statements.ts";
-import { blockedIn, type Expectation, includesTarget, isDrain, isOfNodes } from "./expectations.ts";
+import { blockedIn, type Expectation, includesTarget, isDrain, isOfNodes, keyOfFigure } from "./expectations.ts";
 import { type ModelledState, subjectsToMeasure } from "./experiment.ts";
 import { IGNORED_BY_FIGURES } from "./findings/keys.ts";
 import { hasWorkloads } from "./index.ts";
@@ -44,8 +44,7 @@ interface Subject {
   readonly name: string;
   /** The runs in which it has a limit. */
   readonly runs: readonly IncidentResult[];
-  /** Whether such a limit names it, rather than being one for all Services. */
-  readonly isNamed: boolean;
+  readonly limits: readonly Expectation[];
   readonly scope: Scope;
 }
 
@@ -77,8 +76,8 @@ function subjectFor(object: KubeObject, { application, expectations, facts }: Co
   const limitsIn = ({ incident }: IncidentResult) =>
     limitsFor(expectations, isService ? serviceKey(object) : name, incident);
   const runs = facts.incidents.filter((run) => limitsIn(run).length > 0);
-  const isNamed = runs.flatMap(limitsIn).some(({ service }) => service !== "*");
-  return runs.length === 0 ? [] : [{ object, name, runs, isNamed, scope: scopeOf([object], application, "measured") }];
+  if (runs.length === 0) return [];
+  return [{ object, name, runs, limits: runs.flatMap(limitsIn), scope: scopeOf([object], application, "measured") }];
 }
 
 /** A limit for all Services needs a subject. */
@@ -98,7 +97,7 @@ function generalLimits({ expectations, facts: { incidents }, limited, baseline }
 }
 
 /** The incidents with a limit must have hit the pods behind the subject, and must have finished with them. */
-function incidents({ name, runs, isNamed, scope }: Subject, { baseline }: Context): readonly Condition[] {
+function incidents({ name, runs, limits, scope }: Subject, { baseline, watched }: Context): readonly Condition[] {
   const workloads = [...scope.programs.keys()];
   const isTarget = ({ target }: IncidentResult) => workloads.some((one) => includesTarget(target, one));
   const hits = runs.filter((run) => isOfNodes(run.incident) || isTarget(run));
@@ -115,8 +114,17 @@ function incidents({ name, runs, isNamed, scope }: Subject, { baseline }: Contex
       reason: `${name} has a limit in ${run.incident}, but ${why}.`,
     };
   });
-  const reason = `${name} has a limit, but no incident with that limit affects its pods. Give it a limit in another incident.`;
-  return [...finished, { id: "incident/finished", isMet: hits.length > 0 || !isNamed, reason }];
+  const isNamed = limits.some(({ service }) => service !== "*");
+  // A limit for all Services says nothing about an Ingress that only redirects.
+  const hasPods = watched.workloads.some(({ object }) => workloads.includes(displayNameOf(object)));
+  const exemptions = new Set(limits.map(({ figure }) => `${keyOfFigure(figure)}: any`));
+  const hit: Condition = {
+    id: "incident/finished",
+    isMet: hits.length > 0 || !(isNamed || hasPods),
+    reason: `${name} has a limit, but no incident with that limit affects its pods. Run other incidents, or remove the limit.`,
+    ...(!isNamed && { statement: `${name.replace(/^Service /, "")}: { ${[...exemptions].join(", ")} }` }),
+  };
+  return [...finished, hit];
 }
 
 /** Returns the condition that a Service answers without any fault, so that the figures include it. */

@@ -57,6 +57,16 @@ describe("statements beside the manifests", () => {
     ]);
   });
 
+  test("may name unknown objects only if the folder has other manifests", () => {
+    mkdirSync(reports.at("one"));
+    writeFileSync(reports.at("one/seatrial.expect"), "Deployment web: { start: 1m }");
+    const files = [reports.at("one/app.yaml")];
+    writeFileSync(files[0]!, "");
+    expect(() => loadStatements(files, files, undefined, objects)).toThrow("there is no Deployment default/web");
+    writeFileSync(reports.at("one/other.yaml"), "");
+    expect(loadStatements(files, files, undefined, objects)).toHaveLength(1);
+  });
+
   test.each([
     ["Deployment shop/wep: { start: 1s }", /:1.*there is no Deployment shop\/wep/],
     ["Deployment shop/web: { strat: 1s }", /unknown name.*start/],

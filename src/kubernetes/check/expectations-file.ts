@@ -1,5 +1,5 @@
-import { existsSync, statSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { existsSync, readdirSync, statSync } from "node:fs";
+import { dirname, join, resolve } from "node:path";
 import { parseSeconds } from "../../../models/kernel/duration.ts";
 import { isObject } from "../../../models/kernel/index.ts";
 import type { ValidationError } from "../../engine/harness/suite/schema.ts";
@@ -19,6 +19,7 @@ import {
   statementsIn,
   withNamespace,
 } from "./application/statements.ts";
+import { FIGURE_KEYS } from "./expectations.ts";
 import type { Expectation, LimitedFigure } from "./index.ts";
 
 /**
@@ -26,12 +27,6 @@ import type { Expectation, LimitedFigure } from "./index.ts";
  * .yaml, .yml and .json files.
  */
 export const EXPECTATIONS_FILE = "seatrial.expect";
-
-const FIGURES: Readonly<Record<string, LimitedFigure>> = {
-  outage: "outageSeconds",
-  failed: "failedShare",
-  recovered: "recoveredAfterSeconds",
-};
 
 /** The names of the services and incidents for which `seatrial.expect` may set limits. */
 interface Known {
@@ -126,11 +121,17 @@ function documentsFor(paths: readonly string[], files: readonly string[], named:
   const folders = paths.filter((path) => existsSync(path) && statSync(path).isDirectory());
   const near = new Set([...folders, ...files.filter((file) => file !== "-").map(dirname)]);
   const found = [...near].map((folder) => join(folder, EXPECTATIONS_FILE)).filter((file) => existsSync(file));
+  const read = new Set(files.map((file) => resolve(file)));
+  const hasOtherManifests = (file: string) =>
+    readdirSync(dirname(file), { withFileTypes: true }).some(
+      (entry) =>
+        (!entry.isFile() || /\.(ya?ml|json|tgz)$/i.test(entry.name)) && !read.has(resolve(dirname(file), entry.name)),
+    );
   return {
     documents: (named === undefined ? found : [named]).flatMap((file) =>
       splitAtRepeatedNames(textOf(file)).map((text) => new SourceDocument(displayPath(file), text)),
     ),
-    isComplete: named !== undefined || folders.length === paths.length,
+    isComplete: named !== undefined || folders.length === paths.length || !found.some(hasOtherManifests),
   };
 }
 
@@ -139,9 +140,9 @@ function expectationsIn(document: SourceDocument, known: Known, isComplete: bool
   const found: Expectation[] = [];
   const reject = (path: ValidationError["path"], message: string) => void errors.push({ path, message });
   const figuresAt = (path: readonly string[], value: unknown, service: string, incident: string) => {
-    const valid = isWorkloadName(service) ? LIMITS_OF_WORKLOADS : Object.keys(FIGURES);
+    const valid = isWorkloadName(service) ? LIMITS_OF_WORKLOADS : Object.keys(FIGURE_KEYS);
     for (const [key, given] of entriesOf(value)) {
-      const figure = valid.includes(key) ? FIGURES[key] : undefined;
+      const figure = valid.includes(key) ? FIGURE_KEYS[key] : undefined;
       const most = figure === undefined ? null : mostOf(figure, given);
       if (figure === undefined) reject([...path, key], unknownKey(key, valid));
       else if (most === null)
@@ -163,12 +164,12 @@ function expectationsIn(document: SourceDocument, known: Known, isComplete: bool
     if (!isWorkload && service !== "*" && isComplete && !known.services.includes(service))
       reject([name], `there is no Service ${service}${didYouMean(service, known.services)}`);
     if (!isObject(value)) reject([name], `expected incidents or figures, such as { outage: 30s }`);
-    const [figures, incidents] = partsOf(value, (key) => key in FIGURES);
+    const [figures, incidents] = partsOf(value, (key) => key in FIGURE_KEYS);
     figuresAt([name], figures, service, "*");
     for (const [incident, expected] of incidents) {
       if (isStatedKey(incident)) continue;
       if (incident !== "*" && !incident.split("+").every((part) => known.incidents.includes(part)))
-        reject([name, incident], unknownKey(incident, [...Object.keys(FIGURES), "*", ...known.incidents]));
+        reject([name, incident], unknownKey(incident, [...Object.keys(FIGURE_KEYS), "*", ...known.incidents]));
       else if (!isObject(expected)) reject([name, incident], "expected figures, such as { outage: 30s, failed: 10% }");
       else figuresAt([name, incident], expected, service, incident);
     }

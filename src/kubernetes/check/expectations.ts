@@ -4,6 +4,17 @@ import type { PeakFigures } from "./worst.ts";
 /** The names of the measurements of a service in an incident for which the user can set an upper limit. */
 export type LimitedFigure = "outageSeconds" | "failedShare" | "recoveredAfterSeconds";
 
+/** The figures by their keys in `seatrial.expect`. */
+export const FIGURE_KEYS: Readonly<Record<string, LimitedFigure>> = {
+  outage: "outageSeconds",
+  failed: "failedShare",
+  recovered: "recoveredAfterSeconds",
+};
+
+export function keyOfFigure(figure: LimitedFigure): string {
+  return Object.keys(FIGURE_KEYS).find((key) => FIGURE_KEYS[key] === figure)!;
+}
+
 /**
  * A user's upper limit for a measurement of a service in an incident, such as its outage in seconds. `*` stands for all
  * services or incidents that no other expectation names.

@@ -304,7 +304,8 @@ function podsInWords(figure: LimitedFigure, value: number): string {
 }
 
 function amount(figure: LimitedFigure, value: number): string {
-  if (figure === "failedShare") return `${Math.round(value * 1000) / 10} %`;
+  if (figure === "failedShare")
+    return value === Number.MIN_VALUE ? "less than 0.1 %" : `${Math.round(value * 1000) / 10} %`;
   return value === Number.POSITIVE_INFINITY ? "forever" : `${value} s`;
 }
 

@@ -177,6 +177,8 @@ export interface UnmetCondition {
   readonly reason: string;
   /** The line for `seatrial.expect` that states what the figures assume, and so removes this reason. */
   readonly statement?: string;
+  /** For a guess: the line that states its other reading, with which the limit is exceeded. */
+  readonly alternative?: string;
 }
 
 /** A guess that the check made about a program, and used to compute its figures. */

@@ -1,7 +1,9 @@
 /** Tests that a limit holds only if it was measured, and never because of a guess. */
+
 import { describe, expect, test } from "vitest";
 import { app, check } from "../../../test/check.ts";
 import { BROKEN, type Draft, draftOf, type Edit, EQUIVALENT, sound, WORSE } from "../../../test/check-relations.ts";
+import { problemsIn } from "./problems.ts";
 import { renderUnmet } from "./report/summary.ts";
 import { checkAsJunit, checkAsMarkdown } from "./reports.ts";
 
@@ -66,6 +68,7 @@ describe("a limit that holds only by an assumption is undecided until the printe
     };
     draft.add("networking.k8s.io/v1", "NetworkPolicy", "wall", { spec });
   };
+  const withReplicaSet: Edit = (draft) => Object.assign(draft.addWorkload("agent", 1)[0], { kind: "ReplicaSet" });
   const withTracing: Edit = (draft) => {
     const env = [{ name: "TRACING_HOST", value: "db" }];
     draft.addDatabase(4317);
@@ -89,6 +92,8 @@ describe("a limit that holds only by an assumption is undecided until the printe
     ["default/db: { optional: true }", draftOf([withTracing])],
     ["default/web: { harmless: [undeclared-port] }", draftOf([sound, WORSE.wrongTarget])],
     ["NetworkPolicy default/wall: { harmless: [policy-blocks-service] }", draftOf([sound, withPolicy])],
+    ["Ingress default/door: { endpointDelay: 2s }", draftOf([BROKEN.balancer, EQUIVALENT.className])],
+    ["default/agent: { outage: any, failed: any }", draftOf([sound, withReplicaSet])],
     ["default/graphs: { optional: true }", draftOf([sound, WORSE.operatedBackend])],
   ])("%s", async (line, draft) => {
     const { result } = await checkDraft(draft);
@@ -100,13 +105,22 @@ describe("a limit that holds only by an assumption is undecided until the printe
 });
 
 test("a missing readiness probe is the cause if a rollout outruns a quorum", async () => {
-  const riskWith = async (container: object) => {
+  const resultWith = async (container: object) => {
     const store = app("store", { kind: "StatefulSet", spec: { replicas: 3 }, container });
     const files = { "seatrial.expect": "StatefulSet store: { quorum: true }" };
-    return (await check(store, { incidents: ["rollout"] }, files)).riskOf("store");
+    return (await check(store, { incidents: ["rollout"] }, files)).result;
   };
-  expect((await riskWith({})).cause).toContain("readinessProbe");
-  expect(await riskWith({ readinessProbe: { tcpSocket: { port: 80 } } })).toBeUndefined();
+  const [without, probed] = [await resultWith({}), await resultWith({ readinessProbe: { tcpSocket: { port: 80 } } })];
+  expect(without.risks).toMatchObject([{ seconds: 2, cause: expect.stringContaining("readinessProbe") }]);
+  expect(probed.incidents[0]!.services).toMatchObject([{ outageSeconds: 0 }]);
+});
+
+test("a share that is rounded to zero exceeds a limit of zero", () => {
+  const figures = { namespace: "default", name: "web", outageSeconds: 0, failedShare: 0, recoveredAfterSeconds: 900 };
+  const run = { incident: "rollout", target: "", equalTargets: [], workloads: [], blocked: [], timeline: [] };
+  const facts = { loaded: [], incidents: [{ ...run, services: [{ ...figures, failingSeconds: 0.2 }] }] };
+  const limit = { service: "*", incident: "*", figure: "failedShare", most: 0, from: "" } as const;
+  expect(problemsIn(facts, [limit], null)).toMatchObject([{ text: expect.stringContaining("less than 0.1 %") }]);
 });
 
 test.each([

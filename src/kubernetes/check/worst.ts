@@ -169,7 +169,9 @@ export function peaksOf(incidents: readonly IncidentResult[]): readonly PeakFigu
   const peaks = new Map<string, PeakFigures>();
   for (const { incident, services } of incidents)
     for (const figures of services) {
-      const { failedShare, recoveredAfterSeconds } = figures;
+      const { failingSeconds, recoveredAfterSeconds } = figures;
+      // A share that was rounded to zero still exceeds a limit of zero.
+      const failedShare = figures.failedShare || (failingSeconds ? Number.MIN_VALUE : 0);
       const outageSeconds = isSilentForever(figures) ? Number.POSITIVE_INFINITY : figures.outageSeconds;
       const service = subjectName(figures);
       const known = peaks.get(`${service} ${incident}`);

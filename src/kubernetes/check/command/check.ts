@@ -53,7 +53,7 @@ export async function checkManifests(
   const input = loadCheckInput(paths, options);
   const { files, nodes, skippedFiles = [] } = input;
   const baseline = input.withStandIns(earlier);
-  const names = input.withOwnKinds(input.manifests.objects.map(({ object }) => describe(object)));
+  const names = input.withOwnKinds(describedIn(input.manifests));
   const statements = input.withStandIns(loadStatements(paths, files, options.expect, names));
   const manifests = { ...input.manifests, statements };
   const selected = parseIncidentNames(options.incidents);
@@ -160,6 +160,11 @@ export async function findAndWriteFix(
   return fix;
 }
 
+/** Returns the objects that statements may be about. Includes those that failed validation. */
+function describedIn({ objects, flaws: errors }: Manifests): readonly Described[] {
+  return [...objects.map(({ object }) => describe(object)), ...errors.flatMap(({ object }) => object ?? [])];
+}
+
 function describe(object: KubeObject): Described {
   const ports = object.kind === "Service" ? ((object as Service).spec.ports ?? []) : [];
   const parts = [
@@ -169,13 +174,10 @@ function describe(object: KubeObject): Described {
   return { ...objectNameOf(object), parts };
 }
 
-/**
- * Returns the service names that expectations may use, such as `shop/web` and `Ingress shop/web`. Includes objects that
- * failed validation.
- */
-function servicesIn({ objects, flaws: errors }: Manifests): readonly string[] {
+/** Returns the service names that expectations may use, such as `shop/web` and `Ingress shop/web`. */
+function servicesIn(manifests: Manifests): readonly string[] {
   const kinds: readonly string[] = ["Service", "Ingress", ...ROUTE_KINDS];
-  return [...objects.map(({ object }) => objectNameOf(object)), ...errors.flatMap(({ object }) => object ?? [])]
+  return describedIn(manifests)
     .filter(({ kind }) => kinds.includes(kind))
     .map(({ kind, namespace, name }) => `${kind === "Service" ? "" : `${kind} `}${namespace || "default"}/${name}`);
 }

@@ -65,6 +65,7 @@ export async function guessConditions(check: Check): Promise<readonly Condition[
           ? ""
           : `If ${doubt.clause}, ${limit.subject} exceeds its limit in ${limit.incident}: ${limit.text}.`,
       statement: lineOfStatement({ ...doubt, value: doubt.assumed }),
+      alternative: lineOfStatement({ ...doubt, value: doubt.other }),
     };
   });
 }

@@ -207,8 +207,9 @@ export function unmetAsYaml({ gate }: CheckResult): string {
   const { unmet = [] } = gate ?? {};
   if (unmet.length < 2 && unmet[0]?.statement === undefined) return "";
   return unmet
-    .flatMap(({ reason, statement }) => [
+    .flatMap(({ reason, statement, alternative }) => [
       wrapText(printable(reason), 100, "  ").replace(/^ +/gm, "# "),
+      ...(alternative === undefined ? [] : [`# In that case, write instead: ${printable(alternative)}`]),
       ...(statement === undefined ? [] : [printable(statement)]),
     ])
     .join("\n");

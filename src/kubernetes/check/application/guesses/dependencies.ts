@@ -38,12 +38,17 @@ function mentionsIn(workload: KubeObject, containers: readonly Configured[], pro
   const { namespace = "default" } = workload.metadata;
   return containers.flatMap(({ container, settings }, i) => {
     const isAside = i > 0 && OPTIONAL.test(`${container.name} ${imageNameOf(container)}`);
-    return settings.flatMap((setting) =>
-      providersNamedIn(setting, namespace, providers)
+    return settings.flatMap((setting) => {
+      const asHosts = providersNamedIn(setting, namespace, providers);
+      // Any value that is the name of a Service may be its address, whatever the setting is called.
+      const asValue =
+        setting.kind === "file" ? [] : (resolve(setting.text.replace(/:\d+$/, ""), namespace, providers) ?? []);
+      return [...new Set(asHosts.concat(asValue))]
         .filter(({ workloads, isOptional }) => !workloads.includes(workload) && isOptional?.value !== true)
         .map((provider) => {
           const isUnlikely =
             isAside ||
+            !asHosts.includes(provider) ||
             provider.workloads.length === 0 ||
             isTurnedOff(setting, settings) ||
             // The files of a scraper list its targets.
@@ -51,8 +56,8 @@ function mentionsIn(workload: KubeObject, containers: readonly Configured[], pro
             seemsOptional(provider, setting) ||
             isOnlyMonitoring(provider, container);
           return { provider, setting, container, isUnlikely };
-        }),
-    );
+        });
+    });
   });
 }
 

@@ -2,13 +2,15 @@
  * Lists the guesses that make the figures better than another reading would. A guess that only makes them worse, such
  * as a quorum or a slow start, cannot be the reason why a limit holds.
  */
+
 import type { Container, KubeObject } from "../../../../../models/machinery/kinds/index.ts";
 import { joinNames } from "../../../../engine/narration/text.ts";
 import { displayNameOf } from "../../../cluster/driver/names.ts";
 import { scopeOf } from "../scope.ts";
-import { containersOf, isUnprobed, serviceKey } from "../selection.ts";
+import { containersOf, isUnprobed } from "../selection.ts";
 import type { Application, Dependency, Fact, Program, Provider, StatedValues } from "../types.ts";
 import { declaringContainerOf } from "./containers.ts";
+import { CLOUD_SECONDS } from "./endpoint-delay.ts";
 import { safeStartSeconds } from "./timing.ts";
 
 /** A guess with its two readings, each of which `seatrial.expect` can state. */
@@ -32,36 +34,47 @@ type Reading = Pick<Doubt, "key" | "assumed" | "other" | "clause"> & Partial<Pic
 /** Returns the doubts on which the figures of the given Services, Ingresses, routes and workloads may depend. */
 export function doubtsAbout(subjects: readonly KubeObject[], application: Application): readonly Doubt[] {
   const [direct, all] = [scopeOf(subjects, application, "measured"), scopeOf(subjects, application, "named")];
-  const exposedBy = (keys: readonly string[]) => {
-    const services = keys.map((key) => application.hosts.get(key)!.service);
-    return [...scopeOf(services, application, "named").programs.keys()];
-  };
-  const isServing = ({ object }: Program) => [...all.providers].some(({ workloads }) => workloads.includes(object));
-  const programs = [...all.programs.values()].filter(isServing);
-  const shared = sharedMentionsOf(programs.filter(({ object }) => direct.programs.has(displayNameOf(object))));
+  // Only the requests through a Service depend on these guesses, so a workload's own limit has none.
+  const served = new Set([...all.providers].flatMap(({ workloads }) => workloads));
+  const programs = [...all.programs.values()].filter(({ object }) => served.has(object));
+  const isDirect = ({ object }: Program) => direct.programs.has(displayNameOf(object));
+  const shared = sharedMentionsOf(programs.filter(isDirect));
+  const about = (object: KubeObject, isIndirect: boolean, readings: readonly Reading[]): readonly Doubt[] =>
+    readings.map((reading) => ({
+      subject: displayNameOf(object),
+      exposed: workloadsBehind([object], application),
+      isIndirect,
+      ...reading,
+    }));
   return [
-    ...[...all.programs].flatMap(([subject, program]) =>
-      (isServing(program)
-        ? [...timingsOf(program), ...quorumOf(program), ...needsOf(program, shared, application, exposedBy)]
-        : []
-      ).map((reading) => ({ subject, exposed: [subject], isIndirect: !direct.programs.has(subject), ...reading })),
+    ...programs.flatMap((program) =>
+      about(program.object, !isDirect(program), [
+        ...timingsOf(program),
+        ...quorumOf(program),
+        ...needsOf(program, shared, application),
+      ]),
     ),
-    ...[...all.providers].flatMap((provider) => {
-      const key = serviceKey(provider.service);
-      const common = { subject: displayNameOf(provider.service), exposed: exposedBy([key]) };
+    ...[...all.providers].flatMap((provider) =>
+      about(provider.service, !direct.providers.has(provider), portsOf(provider, application)),
+    ),
+    ...shared.flatMap((key) => {
       const clause = `the programs that name Service ${key} need it`;
-      return [
-        ...portsOf(provider, application).map((one) => ({
-          ...common,
-          ...one,
-          isIndirect: !direct.providers.has(provider),
-        })),
-        ...(shared.includes(key)
-          ? [{ ...common, key: "optional" as const, assumed: true, other: false, clause, isIndirect: false }]
-          : []),
-      ];
+      return about(application.hosts.get(key)!.service, false, [
+        { key: "optional", assumed: true, other: false, clause },
+      ]);
     }),
+    ...subjects.flatMap((subject) => about(subject, false, endpointDelayOf(subject, application))),
   ];
+}
+
+function workloadsBehind(subjects: readonly KubeObject[], application: Application): readonly string[] {
+  return [...scopeOf(subjects, application, "named").programs.keys()];
+}
+
+function endpointDelayOf(entryPoint: KubeObject, { endpointDelays }: Application): readonly Reading[] {
+  const delay = endpointDelays.get(displayNameOf(entryPoint));
+  const clause = `the class of ${displayNameOf(entryPoint)} is a load balancer that follows the endpoints after ${CLOUD_SECONDS} s`;
+  return delay?.isWeak ? [{ key: "endpointDelay", assumed: delay.value, other: CLOUD_SECONDS, clause }] : [];
 }
 
 /**
@@ -77,9 +90,9 @@ function sharedMentionsOf(programs: readonly Program[]): readonly string[] {
 function needsOf(
   { object, needs, mentions }: Program,
   shared: readonly string[],
-  { hosts }: Application,
-  exposedBy: (keys: readonly string[]) => readonly string[],
+  application: Application,
 ): readonly Reading[] {
+  const { hosts } = application;
   // Of several Services for the same pods, a headless one lets the client fail over, as the guess does.
   const keyOf = ({ value }: Fact<Dependency>) =>
     value.find((key) => hosts.get(key)?.service.spec.clusterIP === "None") ?? value[0]!;
@@ -98,7 +111,10 @@ function needsOf(
       assumed,
       other: [...assumed, ...possible.map(keyOf)],
       clause,
-      exposed: exposedBy(possible.map(keyOf)),
+      exposed: workloadsBehind(
+        possible.map((need) => hosts.get(keyOf(need))!.service),
+        application,
+      ),
     },
   ];
 }
