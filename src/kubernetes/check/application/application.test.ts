@@ -199,6 +199,18 @@ test("a statement replaces a guess, and one for the workload replaces one for al
   expect(program).toMatchObject({ start: { value: { seconds: 45 }, isStated: true }, needs: [], quorum: null });
 });
 
+test("a stated start goes to the container behind the Service, or else to a slow one that survives it", () => {
+  const start = { subject: "*", key: "start", value: 60, from: "f:1" } as const;
+  const containerWith = (proxy: object) => {
+    const containers = [
+      { name: "app", image: "tomcat" },
+      { name: "proxy", image: "nginx", ports: [{ containerPort: 80 }], ...proxy },
+    ];
+    return programIn([workload("web", {}, {}, { containers }), service("web", 80)], [start]).start?.value.container;
+  };
+  expect([containerWith({}), containerWith({ livenessProbe: {} })]).toEqual(["proxy", "app"]);
+});
+
 test("a program that is down together with its database has both as causes", () => {
   const objects = [workload("web", env("X", "db:5432")), service("web", 80), ...PEERS];
   const application = applicationOf({ objects: objects.map((object) => ({ object, file: "", line: 1 })) });

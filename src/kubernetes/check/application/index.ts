@@ -2,7 +2,7 @@ import type { KubeObject } from "../../../../models/machinery/kinds/index.ts";
 import { hasBackends } from "../../cluster/driver/ingress.ts";
 import { displayNameOf } from "../../cluster/driver/names.ts";
 import { SERVING_KINDS } from "../../cluster/driver/workloads.ts";
-import { declaringContainerOf, inferContainer, targetPortsOf } from "./guesses/containers.ts";
+import { declaringContainerOf, inferContainer, startingContainerOf, targetPortsOf } from "./guesses/containers.ts";
 import { inferNeeds } from "./guesses/dependencies.ts";
 import { inferEndpointDelay } from "./guesses/endpoint-delay.ts";
 import { inferQuorum, inferScalable, inferSingle, podCountOf, quorumOf } from "./guesses/replication.ts";
@@ -108,7 +108,7 @@ function programOf(
   const serverOf = (port: string | number) =>
     containersOf(object).find((one) => one === declaringContainerOf(object, port))?.name ?? container.value;
   const servers = ports.length === 0 ? [container.value] : [...new Set(ports.map(serverOf))];
-  const [votes, isSingle, needs] = [stated("quorum"), stated("single"), stated("needs")];
+  const [start, votes, isSingle, needs] = [stated("start"), stated("quorum"), stated("single"), stated("needs")];
   const quorum =
     votes === null
       ? inferQuorum(object, containers, objects)
@@ -134,7 +134,10 @@ function programOf(
     services: providers.flatMap(({ service, isForMetrics }) => (isForMetrics ? [] : serviceKey(service))),
     container,
     servers,
-    start: ofContainer(stated("start"), servers[0]!) ?? guessedStart,
+    start:
+      start === null
+        ? guessedStart
+        : ofContainer(start, startingContainerOf(object, start.value, servers[0]!, guessedStart)),
     shutdown: durations("shutdown", inferShutdown),
     preStop: durations("preStop", inferPreStop),
     quorum,

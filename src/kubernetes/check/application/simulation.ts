@@ -74,8 +74,8 @@ function timingOf({ object, servers, start, shutdown, preStop }: Program, contai
     isServer &&
     preStop.some(({ value }) => value.container === name) &&
     sleepOf(lifecycle?.preStop?.exec?.command ?? []) > 0;
-  // A stated start also holds for the containers behind further ports, as far as their probes allow it.
-  const isFurther = isServer && start?.isStated && servers.indexOf(name) > 0;
+  // A stated start also holds for the other containers that answer clients, as far as their probes allow it.
+  const isFurther = isServer && start?.isStated && servers.includes(name) && name !== start.value.container;
   const startMs = isFurther
     ? Math.round(1000 * Math.min(start.value.seconds, safeStartSeconds(container)))
     : ms([start]);

@@ -2,7 +2,8 @@
 import type { Container, KubeObject } from "../../../../../models/machinery/kinds/index.ts";
 import { podSpecOf } from "../../../cluster/manifests/index.ts";
 import { containersOf } from "../selection.ts";
-import type { Fact, Provider } from "../types.ts";
+import type { Duration, Fact, Provider } from "../types.ts";
+import { allowedStartSeconds } from "./timing.ts";
 
 type Port = string | number;
 
@@ -44,4 +45,19 @@ export function inferContainer(workload: KubeObject, ports: readonly Port[], slo
   return port === undefined || probed !== undefined || containers.length < 2
     ? { value, evidence: "its ports and probes" }
     : { value, evidence: `no container declares the port ${port}`, isWeak: true };
+}
+
+/**
+ * Returns the container that a stated start is about. That is the server, unless its probes would kill it and another
+ * container is known to be slow, as a Java program behind a proxy is.
+ */
+export function startingContainerOf(
+  workload: KubeObject,
+  seconds: number,
+  server: string,
+  guessed: Fact<Duration> | null,
+): string {
+  const survives = (name: string) =>
+    containersOf(workload).some((one) => one.name === name && allowedStartSeconds(one) > seconds);
+  return [server, guessed?.value.container ?? server].find(survives) ?? server;
 }
