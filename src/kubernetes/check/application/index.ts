@@ -6,11 +6,11 @@ import { declaringContainerOf, inferContainer, startingContainerOf, targetPortsO
 import { inferNeeds } from "./guesses/dependencies.ts";
 import { inferEndpointDelay } from "./guesses/endpoint-delay.ts";
 import { inferQuorum, inferScalable, inferSingle, podCountOf, quorumOf } from "./guesses/replication.ts";
+import { type Configured, settingsOf } from "./guesses/settings.ts";
 import { inferPreStop, inferShutdown, inferStart } from "./guesses/timing.ts";
 import { awaitedHosts } from "./guesses/waits.ts";
 import { hostsIn } from "./providers.ts";
 import { containersOf, fieldOfContainer, serviceKey } from "./selection.ts";
-import { type Configured, settingsOf } from "./settings.ts";
 import type {
   Application,
   DescribedManifests,

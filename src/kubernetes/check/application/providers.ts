@@ -1,10 +1,9 @@
 /** Finds the workloads behind each Service, and the ports that its clients use. */
 import type { KubeObject, Service } from "../../../../models/machinery/kinds/index.ts";
-import { backendKey, backendsOf, hasBackends, isExternal, resolveAlias } from "../../cluster/driver/ingress.ts";
-import type { EntryPoint } from "../../cluster/driver/reachability.ts";
+import { isExternal, resolveAlias } from "../../cluster/driver/ingress.ts";
 import { clientPortsOf, isForMetrics } from "./guesses/service-roles.ts";
 import { selects, serviceKey } from "./selection.ts";
-import type { Application, Provider, StatedAbout } from "./types.ts";
+import type { Provider, StatedAbout } from "./types.ts";
 
 /** Returns the provider for the name of each Service that leads to pods in the cluster, even if there are none. */
 export function hostsIn(
@@ -36,12 +35,4 @@ function providerOf(service: Service, workloads: readonly KubeObject[], statedAb
     arePortsStated: ports !== undefined,
     isOptional: stated("optional"),
   };
-}
-
-/** Returns the providers behind an entry point: that of the Service itself, or those of an Ingress's or route's backends. */
-export function providersBehind(entryPoint: EntryPoint, { hosts }: Application): readonly Provider[] {
-  const keys = hasBackends(entryPoint)
-    ? backendsOf(entryPoint).map((backend) => backendKey(entryPoint, backend))
-    : [serviceKey(entryPoint)];
-  return keys.flatMap((key) => hosts.get(key) ?? []);
 }

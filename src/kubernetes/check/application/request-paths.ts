@@ -2,7 +2,7 @@ import type { KubeObject } from "../../../../models/machinery/kinds/index.ts";
 import { hasBackends } from "../../cluster/driver/ingress.ts";
 import { displayNameOf } from "../../cluster/driver/names.ts";
 import type { EntryPoint } from "../../cluster/driver/reachability.ts";
-import { providersBehind } from "./providers.ts";
+import { providersBehind } from "./scope.ts";
 import { serviceKey } from "./selection.ts";
 import type { Application, Fact, Provider } from "./types.ts";
 

@@ -1,7 +1,9 @@
 /** Finds the Services and workloads on which the figures of a subject depend. */
 import type { KubeObject } from "../../../../models/machinery/kinds/index.ts";
+import { backendKey, backendsOf, hasBackends } from "../../cluster/driver/ingress.ts";
 import { displayNameOf } from "../../cluster/driver/names.ts";
-import { providersBehind } from "./providers.ts";
+import type { EntryPoint } from "../../cluster/driver/reachability.ts";
+import { serviceKey } from "./selection.ts";
 import type { Application, Program, Provider } from "./types.ts";
 
 export interface Scope {
@@ -28,4 +30,12 @@ export function scopeOf(subjects: readonly KubeObject[], application: Applicatio
           for (const provider of value.flatMap((key) => application.hosts.get(key) ?? [])) providers.add(provider);
     }
   return { providers, programs: new Map([...programs].map((one) => [displayNameOf(one.object), one])) };
+}
+
+/** Returns the providers behind an entry point: that of the Service itself, or those of an Ingress's or route's backends. */
+export function providersBehind(entryPoint: EntryPoint, { hosts }: Application): readonly Provider[] {
+  const keys = hasBackends(entryPoint)
+    ? backendsOf(entryPoint).map((backend) => backendKey(entryPoint, backend))
+    : [serviceKey(entryPoint)];
+  return keys.flatMap((key) => hosts.get(key) ?? []);
 }

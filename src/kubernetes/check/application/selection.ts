@@ -1,4 +1,5 @@
 import type { Container, Deployment, KubeObject, Service } from "../../../../models/machinery/kinds/index.ts";
+import { isSidecar } from "../../../../models/machinery/pods.ts";
 import { matchesLabels, selectorOfLabels } from "../../../../models/machinery/selectors.ts";
 import { POD_INDEX_LABEL, POD_NAME_LABEL } from "../../../../models/machinery/well-known.ts";
 import { POD_SPEC_PATHS, podSpecOf } from "../../cluster/manifests/pod-specs.ts";
@@ -32,6 +33,12 @@ export function serviceKey({ metadata }: KubeObject): string {
 
 export function containersOf(workload: KubeObject): readonly Container[] {
   return podSpecOf(workload)?.containers ?? [];
+}
+
+/** Returns the ports of the containers that keep running, including sidecars among the init containers. */
+export function declaredPortsOf(workload: KubeObject): NonNullable<Container["ports"]> {
+  const sidecars = (podSpecOf(workload)?.initContainers ?? []).filter(isSidecar);
+  return [...containersOf(workload), ...sidecars].flatMap(({ ports = [] }) => ports);
 }
 
 /** Whether a container counts as ready as soon as it has been started. */

@@ -5,6 +5,7 @@
 
 import { sleepOf } from "../../../../models/machinery/commands.ts";
 import type { Container, Deployment, KubeObject, Pod, StringMap } from "../../../../models/machinery/kinds/index.ts";
+import { isSidecar } from "../../../../models/machinery/pods.ts";
 import { BROKEN_REGISTRY, NEW_VERSION, NEW_VERSION_START_MS, ORDINARY } from "../../cluster/driver/images.ts";
 import { displayNameOf } from "../../cluster/driver/names.ts";
 import { CONTAINER_ANNOTATION } from "../../cluster/driver/reachability.ts";
@@ -103,7 +104,7 @@ function withProgram(object: KubeObject, program: Program): KubeObject {
   ) => {
     const containers = pod.spec.containers.map((one) => prepared(one, timingOf(program, one)));
     const annotations = { ...pod.metadata?.annotations, [CONTAINER_ANNOTATION]: program.container.value };
-    const hasSeveral = containers.length > 1 || pod.spec.initContainers?.some((one) => "restartPolicy" in one);
+    const hasSeveral = containers.length > 1 || pod.spec.initContainers?.some(isSidecar);
     return {
       ...pod,
       ...(hasSeveral && { metadata: { ...pod.metadata, annotations } }),

@@ -7,10 +7,21 @@ import { didYouMean } from "../../../engine/narration/nearest.ts";
 import type { SourceDocument } from "../../../runner/loader/document.ts";
 import { displayName, type ObjectName } from "../../cluster/driver/names.ts";
 import { SERVING_KINDS } from "../../cluster/driver/workloads.ts";
-import { IGNORED_BY_FIGURES } from "../findings/keys.ts";
 import type { StatedValues, Statement } from "./types.ts";
 
 const SECONDS_MAX = 1800;
+
+/** The rules whose warnings say that pods or requests fail without any fault, although the simulated ones do not. */
+export const IGNORED_BY_FIGURES: readonly string[] = [
+  "undeclared-port",
+  "wrong-address",
+  "misnamed-reference",
+  "no-service-account",
+  "pod-security",
+  "policy-blocks-service",
+  "egress-without-dns",
+  "host-network-without-dns",
+];
 
 interface Shape<T> {
   /** The kind of object that the statement is about. */

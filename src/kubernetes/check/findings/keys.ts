@@ -10,15 +10,3 @@ export const WITHOUT_SERVICE = "without a Service";
 export function needsRevision({ key = "" }: Finding): boolean {
   return key.startsWith(OF_HEADLESS) || key === WITHOUT_SERVICE;
 }
-
-/** The rules whose warnings say that pods or requests fail without any fault, although the simulated ones do not. */
-export const IGNORED_BY_FIGURES: readonly string[] = [
-  "undeclared-port",
-  "wrong-address",
-  "misnamed-reference",
-  "no-service-account",
-  "pod-security",
-  "policy-blocks-service",
-  "egress-without-dns",
-  "host-network-without-dns",
-];

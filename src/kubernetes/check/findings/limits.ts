@@ -5,7 +5,7 @@ import type { Container, CronJob, KubeObject } from "../../../../models/machiner
 import { value } from "../../../../models/machinery/quantity.ts";
 import { SERVING_KINDS } from "../../cluster/driver/workloads.ts";
 import { podSpecFieldOf, podSpecOf } from "../../cluster/manifests/pod-specs.ts";
-import { lineOf, type Setting, settingsOf } from "../application/settings.ts";
+import { lineOf, type Setting, settingsOf } from "../application/guesses/settings.ts";
 import { finding, ofKind, type Rule, runningContainersOf } from "./context.ts";
 
 /**

@@ -4,10 +4,10 @@ import { displayNameOf } from "../../cluster/driver/names.ts";
 import { desiredPodCount, podSpecOf } from "../../cluster/manifests/index.ts";
 import { isProxy } from "../application/guesses/dependencies.ts";
 import { checksOtherMembers, knownProgramOf } from "../application/guesses/known-programs.ts";
+import { findSetting, type Setting, settingsOf } from "../application/guesses/settings.ts";
 import { allowedStartSeconds, TELLING_DELAY_SECONDS } from "../application/guesses/timing.ts";
 import type { Program } from "../application/index.ts";
 import { containersOf } from "../application/selection.ts";
-import { findSetting, type Setting, settingsOf } from "../application/settings.ts";
 import type { Severity } from "../result.ts";
 import { besides, type Context, finding, type Rule, runningContainersOf } from "./context.ts";
 

@@ -4,9 +4,9 @@ import { displayNameOf } from "../../cluster/driver/names.ts";
 import { podSpecOf } from "../../cluster/manifests/index.ts";
 import { podMetadataOf } from "../../cluster/manifests/pod-specs.ts";
 import { isForMetrics } from "../application/guesses/service-roles.ts";
+import { declaredPortsOf } from "../application/selection.ts";
 import type { Finding } from "../result.ts";
 import { besides, type Context, finding, isBuiltIn, type Rule } from "./context.ts";
-import { declaredPortsOf } from "./ports.ts";
 
 interface Peer {
   readonly podSelector?: LabelSelector;

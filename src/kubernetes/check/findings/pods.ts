@@ -9,8 +9,8 @@ import { pluralize } from "../../../engine/narration/numbers.ts";
 import { desiredPodCount } from "../../cluster/manifests/index.ts";
 import { podMetadataOf, podSpecFieldOf, podSpecOf } from "../../cluster/manifests/pod-specs.ts";
 import { volumesOf } from "../application/guesses/replication.ts";
+import { declaredPortsOf } from "../application/selection.ts";
 import { finding, ofKind, type Rule } from "./context.ts";
-import { declaredPortsOf } from "./ports.ts";
 
 /**
  * Reports pods that violate the Pod Security level that their namespace enforces. This is not a failure, because a

@@ -6,8 +6,8 @@ import { SERVING_KINDS } from "../../cluster/driver/workloads.ts";
 import { hooksOf } from "../../cluster/manifests/hooks.ts";
 import { podMetadataOf, podSpecOf } from "../../cluster/manifests/pod-specs.ts";
 import { isForMetrics } from "../application/guesses/service-roles.ts";
-import { selects } from "../application/selection.ts";
-import { settingsOf } from "../application/settings.ts";
+import { settingsOf } from "../application/guesses/settings.ts";
+import { declaredPortsOf, selects } from "../application/selection.ts";
 import type { Finding } from "../result.ts";
 import { besides, type Context, finding, ofKind, type Rule, runningContainersOf } from "./context.ts";
 import { OF_HEADLESS } from "./keys.ts";
@@ -208,10 +208,6 @@ function runsBesideService(object: KubeObject): boolean {
     ["Job", "CronJob"].includes(object.kind) &&
     (hooks.length === 0 || hooks.some((event) => /upgrade|rollback|Sync/.test(event)))
   );
-}
-
-export function declaredPortsOf(workload: KubeObject): NonNullable<Container["ports"]> {
-  return containersOf(workload).flatMap(({ ports = [] }) => ports);
 }
 
 /**

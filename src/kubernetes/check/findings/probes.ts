@@ -5,7 +5,7 @@
 import type { Service, StatefulSet } from "../../../../models/machinery/kinds/index.ts";
 import { desiredPodCount } from "../../cluster/manifests/index.ts";
 import { checksOtherMembers } from "../application/guesses/known-programs.ts";
-import { findSetting, settingsOf } from "../application/settings.ts";
+import { findSetting, settingsOf } from "../application/guesses/settings.ts";
 import { besides, finding, ofKind, type Rule, runningContainersOf } from "./context.ts";
 
 /**

@@ -4,8 +4,8 @@ import { hooksOf, isRecreatedByUpgrades } from "../../cluster/manifests/hooks.ts
 import { type ManifestFile, type Manifests, readInstallation } from "../../cluster/manifests/index.ts";
 import { imageNameOf, knownProgramOf } from "../application/guesses/known-programs.ts";
 import { volumesOf } from "../application/guesses/replication.ts";
+import { contentsOf } from "../application/guesses/settings.ts";
 import { containersOf } from "../application/selection.ts";
-import { contentsOf } from "../application/settings.ts";
 import { besides, finding } from "../findings/context.ts";
 import { referencesIn } from "../references.ts";
 import type { Finding } from "../result.ts";

@@ -115,7 +115,7 @@ function paragraphs(texts: readonly string[]): readonly string[] {
 
 /** Renders the reasons for an undecided verdict. The lines are not indented, so that they can be pasted. */
 export function renderUnmet(result: CheckResult): string {
-  const text = unmetAsYaml(result);
+  const text = unmetAsYaml(result, (reason) => wrapText(reason, WIDTH, "  "));
   return text === "" ? "" : `\n${unmetHeading(result)}\n${text}\n\n`;
 }
 

@@ -1,6 +1,5 @@
 import { pluralize } from "../../../engine/narration/numbers.ts";
 import { joinNames, printable } from "../../../engine/narration/text.ts";
-import { wrapText } from "../../../engine/reporters/format.ts";
 import { groupBy } from "../../../engine/simulator/collections.ts";
 import { displayName } from "../../cluster/driver/names.ts";
 import { blockedIn, includesIncident, isDrain, isOfNodes, START } from "../expectations.ts";
@@ -203,12 +202,12 @@ export function verdictInWords({ verdict }: CheckResult, risks: readonly Risk[])
  * Returns the reasons for an undecided verdict as text for `seatrial.expect`: a comment with each reason, followed by
  * its statement. It is empty if the verdict line says it all.
  */
-export function unmetAsYaml({ gate }: CheckResult): string {
+export function unmetAsYaml({ gate }: CheckResult, wrap = (text: string) => text): string {
   const { unmet = [] } = gate ?? {};
   if (unmet.length < 2 && unmet[0]?.statement === undefined) return "";
   return unmet
     .flatMap(({ reason, statement, alternative }) => [
-      wrapText(printable(reason), 100, "  ").replace(/^ +/gm, "# "),
+      wrap(printable(reason)).replace(/^ */gm, "# "),
       ...(alternative === undefined ? [] : [`# In that case, write instead: ${printable(alternative)}`]),
       ...(statement === undefined ? [] : [printable(statement)]),
     ])

@@ -2,7 +2,7 @@ import type { ClusterTypes } from "../../../../models/cluster/types.ts";
 import { type Micros, mapGet } from "../../../../models/kernel/index.ts";
 import { ATTACHMENTS } from "../../../../models/machinery/attachments.ts";
 import type { Container, EndpointSlice, KubeObject, Pod, Service } from "../../../../models/machinery/kinds/index.ts";
-import { isPodReady } from "../../../../models/machinery/pods.ts";
+import { isPodReady, isSidecar } from "../../../../models/machinery/pods.ts";
 import { SERVICE_NAME_LABEL } from "../../../../models/machinery/well-known.ts";
 import type { PortRule } from "../../../../models/proxy/index.ts";
 import { behaviourOf } from "../../../../models/runtime/behaviours.ts";
@@ -239,9 +239,7 @@ export class Reachability {
     const declares = ({ ports }: Container) => ports?.some(({ containerPort }) => containerPort === port);
     const annotated = pod && annotatedContainerOf(pod);
     const declared =
-      pod?.spec.containers.find(declares) ??
-      pod?.spec.initContainers?.filter((one) => "restartPolicy" in one).find(declares) ??
-      annotated;
+      pod?.spec.containers.find(declares) ?? pod?.spec.initContainers?.filter(isSidecar).find(declares) ?? annotated;
     if (declared === undefined || declared.name === container.container) return true;
     const containers = state.containers.filter((one) => one.container === declared.name);
     return listenerAt({ state: { ...state, containers }, config, now }, ip, port, "open")?.container != null;

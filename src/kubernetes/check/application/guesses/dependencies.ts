@@ -4,9 +4,9 @@ import { groupBy } from "../../../../engine/simulator/collections.ts";
 import { displayNameOf } from "../../../cluster/driver/names.ts";
 import { podSpecOf } from "../../../cluster/manifests/index.ts";
 import { containersOf, serviceKey, servingIndexOf } from "../selection.ts";
-import { type Configured, lineOf, possibleSettingsOf, type Setting } from "../settings.ts";
 import type { Application, Dependency, Fact, Program, Provider } from "../types.ts";
 import { BROKER_PORTS, imageNameOf, isMonitoring, isScraper, knownProgramOf, STORE_PORTS } from "./known-programs.ts";
+import { type Configured, lineOf, possibleSettingsOf, type Setting } from "./settings.ts";
 
 /**
  * Matches the names of optional dependencies, such as metrics, tracing and mail. A program keeps answering when these

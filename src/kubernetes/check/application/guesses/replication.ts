@@ -10,9 +10,9 @@ import { allowsManyNodes } from "../../../cluster/driver/disks.ts";
 import { displayNameOf } from "../../../cluster/driver/names.ts";
 import { desiredPodCount, podSpecOf } from "../../../cluster/manifests/index.ts";
 import { containersOf } from "../selection.ts";
-import { type Configured, findSetting } from "../settings.ts";
 import type { Fact, Quorum } from "../types.ts";
 import { imageNameOf, isMonitoring, knownProgramOf } from "./known-programs.ts";
+import { type Configured, findSetting } from "./settings.ts";
 
 /** Matches settings that are typical of programs built on Raft, and so suggest a quorum. */
 const VOTES = /^-*(\w+_)?(initial[-_]cluster|bootstrap[-_]expect|raft[-_.](peers|join|port|addr\w*|bind\w*))=/i;

@@ -1,7 +1,6 @@
 /** Guesses from the names of a Service and its ports whether it has clients. */
 import type { KubeObject, Service } from "../../../../../models/machinery/kinds/index.ts";
-import { declaredPortsOf } from "../../findings/ports.ts";
-import { containersOf } from "../selection.ts";
+import { containersOf, declaredPortsOf } from "../selection.ts";
 import type { Provider } from "../types.ts";
 import { imageNameOf } from "./known-programs.ts";
 

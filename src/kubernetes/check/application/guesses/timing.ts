@@ -3,9 +3,9 @@
 import { parseSeconds } from "../../../../../models/kernel/duration.ts";
 import { sleepOf } from "../../../../../models/machinery/commands.ts";
 import type { Container } from "../../../../../models/machinery/kinds/index.ts";
-import { type Configured, lineOf, type Setting } from "../settings.ts";
 import type { Duration, Fact } from "../types.ts";
 import { imageNameOf, knownProgramOf } from "./known-programs.ts";
+import { type Configured, lineOf, type Setting } from "./settings.ts";
 
 /**
  * The shortest initial delay of a liveness probe that indicates a slow start. Shorter delays are set out of habit, and

@@ -3,9 +3,9 @@
 import type { Container, KubeObject } from "../../../../../models/machinery/kinds/index.ts";
 import { podSpecOf } from "../../../cluster/manifests/index.ts";
 import { fieldOfContainer } from "../selection.ts";
-import { settingsOf } from "../settings.ts";
 import type { Fact } from "../types.ts";
 import { imageNameOf } from "./known-programs.ts";
+import { settingsOf } from "./settings.ts";
 
 /** Matches a program that fails or blocks until a host answers, or the network redirection of bash. */
 const WAIT_COMMAND =

@@ -1,9 +1,9 @@
-import { invalidBase64Offset } from "../../../../models/machinery/base64.ts";
-import type { Container, KubeObject } from "../../../../models/machinery/kinds/index.ts";
-import { SERVING_KINDS } from "../../cluster/driver/workloads.ts";
-import { podSpecOf } from "../../cluster/manifests/index.ts";
-import { imageRepositoryOf, knownProgramOf } from "./guesses/known-programs.ts";
-import { containersOf, fieldOfContainer } from "./selection.ts";
+import { invalidBase64Offset } from "../../../../../models/machinery/base64.ts";
+import type { Container, KubeObject } from "../../../../../models/machinery/kinds/index.ts";
+import { SERVING_KINDS } from "../../../cluster/driver/workloads.ts";
+import { podSpecOf } from "../../../cluster/manifests/index.ts";
+import { containersOf, fieldOfContainer } from "../selection.ts";
+import { imageRepositoryOf, knownProgramOf } from "./known-programs.ts";
 
 /** A piece of a container's configuration: an environment variable, an argument or a mounted file. */
 export interface Setting {
