@@ -1,22 +1,25 @@
-import { existsSync, statSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { existsSync, readdirSync, statSync } from "node:fs";
+import { dirname, join, resolve } from "node:path";
 import { parseSeconds } from "../../../models/kernel/duration.ts";
 import { isObject } from "../../../models/kernel/index.ts";
 import type { ValidationError } from "../../engine/harness/suite/schema.ts";
 import { didYouMean } from "../../engine/narration/nearest.ts";
+import { groupBy } from "../../engine/simulator/collections.ts";
 import { displayPath } from "../../os/files.ts";
 import { readInput } from "../../os/input-size.ts";
 import { SourceDocument } from "../../runner/loader/document.ts";
 import { UsageError } from "../../runner/loader/usage-error.ts";
-import type { ObjectName } from "../cluster/driver/names.ts";
 import type { Statement } from "./application/index.ts";
 import {
+  type Described,
+  isOnlyHarmless,
   isStatedKey,
   isWorkloadName,
   LIMITS_OF_WORKLOADS,
   statementsIn,
   withNamespace,
 } from "./application/statements.ts";
+import { FIGURE_KEYS } from "./expectations.ts";
 import type { Expectation, LimitedFigure } from "./index.ts";
 
 /**
@@ -24,12 +27,6 @@ import type { Expectation, LimitedFigure } from "./index.ts";
  * .yaml, .yml and .json files.
  */
 export const EXPECTATIONS_FILE = "seatrial.expect";
-
-const FIGURES: Readonly<Record<string, LimitedFigure>> = {
-  outage: "outageSeconds",
-  failed: "failedShare",
-  recovered: "recoveredAfterSeconds",
-};
 
 /** The names of the services and incidents for which `seatrial.expect` may set limits. */
 interface Known {
@@ -54,7 +51,13 @@ export function loadExpectations(
   known: Known,
 ): readonly Expectation[] {
   const { documents, isComplete } = documentsFor(paths, files, named);
-  return documents.flatMap((document) => expectationsIn(document, known, isComplete));
+  const expectations = documents.flatMap((document) => expectationsIn(document, known, isComplete));
+  assertConsistent(
+    expectations,
+    ({ service, incident, figure }) => `${service} ${incident} ${figure}`,
+    ({ most }) => most,
+  );
+  return expectations;
 }
 
 /**
@@ -65,10 +68,49 @@ export function loadStatements(
   paths: readonly string[],
   files: readonly string[],
   named: string | undefined,
-  objects: readonly ObjectName[],
+  objects: readonly Described[],
 ): readonly Statement[] {
   const { documents, isComplete } = documentsFor(paths, files, named);
-  return documents.flatMap((document) => statementsIn(document, objects, isComplete));
+  const statements = documents.flatMap((document) => statementsIn(document, objects, isComplete));
+  assertConsistent(
+    // These lists add up.
+    statements.filter(({ key }) => key !== "harmless"),
+    ({ subject, key }) => `${subject} ${key}`,
+    ({ value }) => value,
+  );
+  return statements;
+}
+
+/** @throws UsageError if two entries give one thing different values, because one of them would have no effect */
+function assertConsistent<T extends { readonly from: string }>(
+  entries: readonly T[],
+  keyOf: (entry: T) => string,
+  valueIn: (entry: T) => unknown,
+): void {
+  for (const [first, ...others] of groupBy(entries, keyOf).values()) {
+    const other = others.find((one) => String(valueIn(one)) !== String(valueIn(first!)));
+    if (other !== undefined)
+      throw new UsageError(`${other.from}: contradicts ${first!.from}: expected only one of the two values`);
+  }
+}
+
+/**
+ * Splits a file before each name that it has already used, because YAML allows a key only once. A line from the report
+ * can then be appended to any file. Each part keeps its line numbers.
+ */
+function splitAtRepeatedNames(text: string): readonly string[] {
+  const parts: string[][] = [[]];
+  const names = new Set<string>();
+  for (const [i, line] of text.split("\n").entries()) {
+    const name = /^["']?([\w*][^"':#]*)["']?:(\s|$)/.exec(line)?.[1];
+    if (name !== undefined && names.has(name)) {
+      parts.push(Array(i).fill(""));
+      names.clear();
+    }
+    if (name !== undefined) names.add(name);
+    parts.at(-1)!.push(line);
+  }
+  return parts.map((lines) => lines.join("\n"));
 }
 
 /**
@@ -79,11 +121,17 @@ function documentsFor(paths: readonly string[], files: readonly string[], named:
   const folders = paths.filter((path) => existsSync(path) && statSync(path).isDirectory());
   const near = new Set([...folders, ...files.filter((file) => file !== "-").map(dirname)]);
   const found = [...near].map((folder) => join(folder, EXPECTATIONS_FILE)).filter((file) => existsSync(file));
+  const read = new Set(files.map((file) => resolve(file)));
+  const hasOtherManifests = (file: string) =>
+    readdirSync(dirname(file), { withFileTypes: true }).some(
+      (entry) =>
+        (!entry.isFile() || /\.(ya?ml|json|tgz)$/i.test(entry.name)) && !read.has(resolve(dirname(file), entry.name)),
+    );
   return {
-    documents: (named === undefined ? found : [named]).map(
-      (file) => new SourceDocument(displayPath(file), textOf(file)),
+    documents: (named === undefined ? found : [named]).flatMap((file) =>
+      splitAtRepeatedNames(textOf(file)).map((text) => new SourceDocument(displayPath(file), text)),
     ),
-    isComplete: named !== undefined || folders.length === paths.length,
+    isComplete: named !== undefined || folders.length === paths.length || !found.some(hasOtherManifests),
   };
 }
 
@@ -92,9 +140,9 @@ function expectationsIn(document: SourceDocument, known: Known, isComplete: bool
   const found: Expectation[] = [];
   const reject = (path: ValidationError["path"], message: string) => void errors.push({ path, message });
   const figuresAt = (path: readonly string[], value: unknown, service: string, incident: string) => {
-    const valid = isWorkloadName(service) ? LIMITS_OF_WORKLOADS : Object.keys(FIGURES);
+    const valid = isWorkloadName(service) ? LIMITS_OF_WORKLOADS : Object.keys(FIGURE_KEYS);
     for (const [key, given] of entriesOf(value)) {
-      const figure = valid.includes(key) ? FIGURES[key] : undefined;
+      const figure = valid.includes(key) ? FIGURE_KEYS[key] : undefined;
       const most = figure === undefined ? null : mostOf(figure, given);
       if (figure === undefined) reject([...path, key], unknownKey(key, valid));
       else if (most === null)
@@ -105,18 +153,23 @@ function expectationsIn(document: SourceDocument, known: Known, isComplete: bool
   if (!isObject(document.value))
     reject([], "expected services with what is expected of each, such as shop/web: { outage: 30s }");
   for (const [name, value] of entriesOf(document.value)) {
+    if (isOnlyHarmless(value)) continue;
     const isWorkload = isWorkloadName(name);
-    const service = isWorkload ? withNamespace(name) : name === "*" || name.includes("/") ? name : `default/${name}`;
+    const service = name.includes(" ")
+      ? withNamespace(name)
+      : name === "*" || name.includes("/")
+        ? name
+        : `default/${name}`;
     // An unknown workload is rejected with the statements.
     if (!isWorkload && service !== "*" && isComplete && !known.services.includes(service))
       reject([name], `there is no Service ${service}${didYouMean(service, known.services)}`);
     if (!isObject(value)) reject([name], `expected incidents or figures, such as { outage: 30s }`);
-    const [figures, incidents] = partsOf(value, (key) => key in FIGURES);
+    const [figures, incidents] = partsOf(value, (key) => key in FIGURE_KEYS);
     figuresAt([name], figures, service, "*");
     for (const [incident, expected] of incidents) {
       if (isStatedKey(incident)) continue;
       if (incident !== "*" && !incident.split("+").every((part) => known.incidents.includes(part)))
-        reject([name, incident], unknownKey(incident, [...Object.keys(FIGURES), "*", ...known.incidents]));
+        reject([name, incident], unknownKey(incident, [...Object.keys(FIGURE_KEYS), "*", ...known.incidents]));
       else if (!isObject(expected)) reject([name, incident], "expected figures, such as { outage: 30s, failed: 10% }");
       else figuresAt([name, incident], expected, service, incident);
     }
