@@ -14,13 +14,7 @@ import {
   type StoreSystemSpec,
   SystemSchema,
 } from "../raft/suites/store/scenario.ts";
-import { withBusyPeriods } from "./busy-periods.ts";
-import { withFirstStartFaults } from "./first-start.ts";
-import { avoidBugsOfTransactions } from "./known-bugs.ts";
 import { NOTES } from "./member.ts";
-import { withMembershipChanges } from "./membership-scenarios.ts";
-import { withProgramFaults } from "./program-faults.ts";
-import { withSlowReader } from "./slow-readers.ts";
 
 type Config = StoreSystemSpec["config"];
 
@@ -69,7 +63,7 @@ export function realStoreScenario(profile: Profile): Arbitrary<StoreScenario> {
       members,
       config: fitConfig({ ...system.config, ...settings, ...timers }),
     }));
-  const usual = storeScenarioWith(profile, fitSystem).map(
+  return storeScenarioWith(profile, fitSystem).map(
     (scenario): StoreScenario => ({
       ...scenario,
       // The other schedules reorder events, also the segments of a TCP connection.
@@ -77,18 +71,6 @@ export function realStoreScenario(profile: Profile): Arbitrary<StoreScenario> {
       workload: scenario.workload.map(fitTrigger),
       faults: scenario.faults.filter(({ kind }) => !UNFIT_FAULTS.includes(kind)).map(fitFault),
     }),
-  );
-  const busy = usual.chain((scenario) => withBusyPeriods(scenario, profile));
-  const extended = [withSlowReader, withMembershipChanges, withProgramFaults].reduce(
-    (scenarios, extend) =>
-      scenarios.chain((one) =>
-        weighted([3, false], [1, true]).chain((isUsed) => (isUsed ? extend(one) : fc.constant(one))),
-      ),
-    fc.oneof({ weight: 1, arbitrary: withFirstStartFaults(usual) }, { weight: 2, arbitrary: busy }),
-  );
-  // Each run that shows a known finding is repeated, so most runs stay away from the frequent ones.
-  return fc.noBias(
-    fc.oneof({ weight: 1, arbitrary: extended }, { weight: 7, arbitrary: extended.map(avoidBugsOfTransactions) }),
   );
 }
 

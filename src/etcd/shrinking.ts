@@ -30,7 +30,7 @@ const FAULT_GROUPS: readonly (readonly Fault["kind"][])[] = [
   ["kill", "crash"],
 ];
 
-/** The lengths of a long and of a short busy period, with some time for the violation. */
+/** The lengths of a long and of a short period under load, with some time for the violation. */
 const LAST_PERIOD_MS = [3400, 1700];
 
 export const SLOW_SHRINKING: SlowShrinking<StoreScenario> = {

@@ -63,11 +63,11 @@ interface Link {
   readonly to: string;
 }
 
-function linksBetween(senders: readonly string[], receivers: readonly string[]): readonly Link[] {
+export function linksBetween(senders: readonly string[], receivers: readonly string[]): readonly Link[] {
   return senders.flatMap((from) => receivers.flatMap((to) => (from === to ? [] : { from, to })));
 }
 
-function clogs(links: readonly Link[], atMs: number, durationMs: number): readonly Fault[] {
+export function clogs(links: readonly Link[], atMs: number, durationMs: number): readonly Fault[] {
   return links.map((link) => ({ kind: "clog", atMs, durationMs, ...link }));
 }
 

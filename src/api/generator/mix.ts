@@ -1,6 +1,7 @@
 /**
- * Mixes three kinds of run into the ordinary runs of a machine, a program or the real etcd: single long outages, busy
- * runs, and runs that aim at rare events. The run number chooses the kind, so even a short campaign has its share.
+ * Mixes other kinds of run into the ordinary runs of a machine, a program or the real etcd: single long outages, busy
+ * runs, runs under load, and runs that aim at rare events. The run number chooses the rarer kinds, so even a short
+ * campaign has its share.
  */
 
 import { inTimeOrder, weighted } from "../../engine/generators/arbitrary.ts";
@@ -13,6 +14,7 @@ import { outageKindsOf, outageOf } from "../failovers.ts";
 import type { FaultScope } from "../faults.ts";
 import { busyRun, type Period } from "./busy-runs.ts";
 import type { Elections } from "./elections.ts";
+import { type Load, loadRun } from "./load-runs.ts";
 import { EventCounts, faultsAt, pointAt, rareEvent, type SeenEvent } from "./rare-events.ts";
 import { runSample } from "./samples.ts";
 
@@ -28,6 +30,8 @@ export interface Subject<S extends Scenario> {
   readonly outages: readonly { readonly target: string; readonly ms: number }[];
   /** Whether every fault phase must have the length of the profile. */
   readonly isFixed: boolean;
+  /** The calls of runs under load, which then replace two of three ordinary runs. Their times follow the elections. */
+  readonly loads?: Arbitrary<Load<S>>;
   ordinary(run?: number): Arbitrary<S>;
   scopeOf(scenario: S): FaultScope;
   /** Replaces the fault phase of a scenario, with an operation in each slot. */
@@ -86,8 +90,15 @@ export class RunMix<S extends Scenario> {
   #reshape(scenario: S, run: number): Arbitrary<S> {
     const period = this.#periodOf(this.#subject.scopeOf(scenario), run);
     return period === null
-      ? fc.constant(scenario)
+      ? this.#orUnderLoad(scenario)
       : fc.noBias(period.chain((one) => this.#subject.fill(scenario, one)));
+  }
+
+  #orUnderLoad(scenario: S): Arbitrary<S> {
+    const { loads, elections, profile } = this.#subject;
+    if (loads === undefined || elections === null) return fc.constant(scenario);
+    const underLoad = loads.chain((load) => loadRun(load, elections.failoverMs, profile));
+    return fc.noBias(fc.oneof(fc.constant(scenario), { weight: 2, arbitrary: underLoad }));
   }
 
   #periodOf(scope: FaultScope, run: number): Arbitrary<Period<Slot>> | null {
