@@ -14,6 +14,7 @@ properties:
   - store/serializable-reads
   - store/watch-reliable
   - store/calls-happen-once
+  - real/store-follows-log
 scenario: scenarios/real/negative-revision-in-a-transaction.yaml
 # checkRange takes only 0 for the newest revision.
 edits: only-real

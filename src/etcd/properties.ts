@@ -29,6 +29,7 @@ import { clusterStarts } from "./first-start.ts";
 import type { RealMemberState } from "./member.ts";
 import { membershipIn } from "./membership.ts";
 import { activeMembers, MEMBERSHIP_PROPERTIES } from "./membership-properties.ts";
+import { storeFollowsLog } from "./store-follows-log.ts";
 import { termAt } from "./wal.ts";
 
 /** The models' properties that apply here too. They read only the clients, their messages and the applied entries. */
@@ -291,6 +292,7 @@ export const REAL_STORE_PROPERTIES: readonly StoreProperty[] = guardProperties([
   writesStayInLogs,
   sameEntriesApplied,
   invalidRequestsAreRefused,
+  storeFollowsLog,
   ...raftInvariants<StoreWorldTypes>({ status: statusOf, membership: true }, true).map((property) => ({
     ...property,
     id: property.id.replace(/^raft/, "store"),
@@ -319,7 +321,10 @@ const OF_WATCHES = [...REUSED.filter((id) => id.startsWith("store/watch")), prog
 /** The properties of the clients' recipes that wait for the events of a watch. */
 const OF_WATCHERS = ["store/lock-exclusive", "store/queue-complete", "store/calls-end"];
 
-/** A watch only reads, so its bugs leave the log and the store intact. After any other violation, those may be wrong. */
+/**
+ * A watch only reads, so its bugs leave the log and the store intact. After any other violation, those may be wrong.
+ * A watch that only reveals a wrong store violates {@link storeFollowsLog} first.
+ */
 export function consequencesOf({ property }: { readonly property: string }): readonly string[] | "all" {
   return OF_WATCHES.includes(property) ? [...OF_WATCHES, ...OF_WATCHERS] : "all";
 }

@@ -10,7 +10,7 @@ import { fc } from "../engine/harness/suite/fast-check.ts";
 import { decode } from "../engine/harness/suite/schema.ts";
 import { furtherViolations } from "../engine/searches/further-violations.ts";
 import { encodeMessage } from "../programs/sandbox/grpc/messages.ts";
-import { StoreScenarioSchema } from "../raft/suites/store/scenario.ts";
+import { type StoreScenario, StoreScenarioSchema } from "../raft/suites/store/scenario.ts";
 import { replayScenario } from "../runner/tasks/replay.ts";
 import { Bridge } from "./bridge.ts";
 import { loadStore } from "./index.ts";
@@ -182,7 +182,7 @@ describe("the suite", () => {
     expect(shrunk.scenario).toMatchObject({ workload: BASE.workload, faults: [], phases: { chaosMs: 200 } });
   });
 
-  test("shrinks to the last busy period in one step", () => {
+  test("shrinks to the last period in one step", () => {
     const late = BASE.workload.map((one) => ({ ...one, atMs: 5000 + (one.atMs ?? 0) }));
     const workload = [{ kind: "get", key: "k" }, ...late];
     const scenario = scenarioWith({ workload, faults: [], phases: { chaosMs: 5200 } });
@@ -199,6 +199,8 @@ describe("the suite", () => {
         ...fc.sample(arbitrary(profiles["quick"]!, undefined, { seed: 1, run }), { seed: run, numRuns: 1 }),
       );
     expect(scenarios.some(({ workload }) => workload.some(({ on }) => on?.words))).toBe(true);
+    const pauses = scenarios.flatMap(({ faults }) => faults).filter((fault) => fault.kind === "pause");
+    expect(pauses.some(({ goroutine }) => typeof goroutine === "object" && goroutine.at !== undefined)).toBe(true);
     for (const scenario of scenarios) decode(StoreScenarioSchema, scenario, "a scenario");
     expect(scenarios.flatMap((scenario) => contradiction(scenario) ?? [])).toEqual([]);
     expect(new Set(scenarios.map(({ system }) => system.members))).toEqual(new Set([1, 3, 5]));
@@ -218,6 +220,21 @@ describe("the suite", () => {
       { violation: { property: "later" } },
     ]);
     expect([...furtherViolations(suite, scenarioWith(), violation)]).toEqual([]);
+  });
+
+  test.each([
+    [undefined, 7, "m1 reports revision 2, but the entries that it has applied lead only to revision 1"],
+    ["stores another value", 0, 'm1 reports a change of "k" at revision 2 with the wrong value'],
+  ] as const)("blames the store if a watch reveals its content, and ends the run (bug: %s)", (bug, lease, start) => {
+    const suite = { ...suiteWith(), system: (given: StoreScenario) => suiteWith(bug).system(given) };
+    const scenario = scenarioWith({ workload: [BASE.workload[0], { ...BASE.workload[1], lease }] });
+    const properties = suite.properties.filter(({ id }) => id !== "store/linearizable-history");
+    const { violation } = Object(runScenario({ ...suite, properties }, scenario).verdict);
+    expect(violation).toMatchObject({
+      property: "real/store-follows-log",
+      explanation: expect.stringContaining(start),
+    });
+    expect([...furtherViolations(suite, scenario, violation)]).toEqual([]);
   });
 
   test("refuses a folder that is no checkout", () => {

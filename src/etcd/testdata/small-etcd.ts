@@ -61,6 +61,7 @@ export type Bug =
   | "loses its keys"
   | "loses its revision"
   | "refuses a valid put"
+  | "stores another value"
   | "skips an event"
   | "reuses an index"
   | "reports progress too early"
@@ -148,7 +149,8 @@ export function smallEtcd(bug?: Bug): Machine<ProgramTypes> {
         applyCommand({ put: body });
         const { key, value } = body as { key: string; value: string };
         const { createRevision = revision + 1, version = 0 } = keys.get(key) ?? {};
-        const kv = { key, value, createRevision, modRevision: ++revision, version: version + 1 };
+        const stored = bug === "stores another value" ? "other" : value;
+        const kv = { key, value: stored, createRevision, modRevision: ++revision, version: version + 1 };
         keys.set(key, kv);
         events.push({ kv });
         reply(id, "Put", {});

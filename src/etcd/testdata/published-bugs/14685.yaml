@@ -1,8 +1,7 @@
-# When it was saved: stream c1@120000/4 of c1 at m1 is sent a response of revision 3, where the member's store has
-# revision 2
+# When it was saved: m1 reports revision 3, but the entries that it has applied lead only to revision 2
 suite: store
 module: seatrial:real?suite=store&release=v3.5.2
-title: Regression of store/watch-bookmarks
+title: Regression of real/store-follows-log
 seed: 700582661
 system: { members: 1, clients: 1 }
 workload:
@@ -12,4 +11,4 @@ workload:
 faults:
   - { kind: kill, downMs: 1, target: self, on: { process: m1, effect: persist, detail: file sync, nth: 6 } }
 phases: { chaosMs: 200 }
-expect: { verdict: holds, regressionOf: store/watch-bookmarks }
+expect: { verdict: holds, regressionOf: real/store-follows-log }
