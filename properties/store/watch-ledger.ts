@@ -35,6 +35,11 @@ export interface WatchWork {
   member: ProcessId;
   /** The client has learned that a compaction canceled the last stream. */
   compacted: boolean;
+  /**
+   * The first guarantee that the watch has violated, or null. A run that tolerates it checks the other guarantees only
+   * for its other watches, because each later violation by this one may be a consequence.
+   */
+  violated: string | null;
 }
 
 /** The record of one attempt by a client to serve a watch from one member. When it ends, the client opens another. */
@@ -134,7 +139,7 @@ export class WatchLedger {
     const memberBefore = work?.member ?? member;
     if (work === undefined) {
       const audit = new WatchChecker(create, this.history.events, true);
-      work = { id: workId, client: process.id, audit, streams: 0, member, compacted: false };
+      work = { id: workId, client: process.id, audit, streams: 0, member, compacted: false, violated: null };
       this.#works.set(workId, work);
     }
     work.audit.breakOff();
@@ -164,7 +169,7 @@ export class WatchLedger {
     if (stream === undefined || stream.member !== member.id || stream.work.client !== to) return;
     // A member that does not know the stream, because it has restarted or closed it, only cancels it.
     if (response.canceled && response.sequence === 0 && stream.sequence > 0) return;
-    const report = this.#reporter(`stream ${stream.id} of ${to} at ${member.id}`);
+    const report = this.#reporter(stream.work, `stream ${stream.id} of ${to} at ${member.id}`);
     if (response.sequence !== stream.sequence)
       report("ordered", `is sent response ${response.sequence} where ${stream.sequence} comes next`, {
         sent: response.sequence,
@@ -215,7 +220,7 @@ export class WatchLedger {
     if (handedOn === null && (response.fragment || response.events.length > 0)) return;
     if (handedOn === null && response.sequence !== open.sequence) return;
     const taken = handedOn === null ? response : { ...response, events: handedOn, fragment: false };
-    const report = this.#reporter(`watch ${stream.work.id} of ${client.id}, now at ${from},`);
+    const report = this.#reporter(stream.work, `watch ${stream.work.id} of ${client.id}, now at ${from},`);
     stream.work.audit.take(taken, this.history.compactRevision, report);
     if (response.canceled && response.compactRevision > 0) stream.work.compacted = true;
     for (const listener of this.#listeners) listener.taken?.(stream, response);
@@ -226,9 +231,12 @@ export class WatchLedger {
       if (!after.watches.some((watch) => watch.work === work)) this.#works.delete(work);
   }
 
-  #reporter(who: string) {
+  #reporter(work: WatchWork, who: string) {
     return (guarantee: WatchGuarantee, explanation: string, evidence: Readonly<Record<string, unknown>>) => {
-      this.#contexts.get(guarantee)?.violate(`${who} ${explanation}`, evidence);
+      const context = this.#contexts.get(guarantee);
+      if (context === undefined) return;
+      work.violated ??= guarantee;
+      if (work.violated === guarantee) context.violate(`${who} ${explanation}`, evidence);
     };
   }
 }

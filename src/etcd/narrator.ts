@@ -154,7 +154,8 @@ export class RealStoreNarrator implements Narrator<StoreWorldTypes> {
           ...line,
           what: `${what}, which must fail because ${refusal}, and leave revision ${state.revision}`,
           weight: WEIGHT.change,
-          eventKind: "must-fail",
+          // A story cites the first line of each kind, so a frequent reason must not hide a rare one.
+          eventKind: `must fail because ${refusal}`,
           // If the member carries it out, all its later revisions are wrong, so a violation may name any of them.
           facts: [`revision ${state.revision}`, "revision"],
         });

@@ -227,12 +227,13 @@ const progressIsNotEarly: StoreProperty = {
   monitor(context) {
     const ledger = watchLedgerOf(context);
     ledger.listen({
-      sent({ id, create: { startRevision } }, { created, canceled, events, revision }, member) {
-        if (!created && !canceled && events.length === 0 && revision + 1 < startRevision)
-          context.violate(
-            `stream ${id} starts at revision ${startRevision}, but ${member.id} reports its progress at revision ${revision}`,
-            { startRevision, revision },
-          );
+      sent({ id, work, create: { startRevision } }, { created, canceled, events, revision }, member) {
+        if (work.violated !== null || created || canceled || events.length > 0 || revision + 1 >= startRevision) return;
+        work.violated = "early progress";
+        context.violate(
+          `stream ${id} starts at revision ${startRevision}, but ${member.id} reports its progress at revision ${revision}`,
+          { startRevision, revision },
+        );
       },
     });
     return ledger.feed.with();
@@ -318,13 +319,13 @@ export const REAL_STORE_PROPERTIES: readonly StoreProperty[] = guardProperties([
 ]).map((property) => (property.id.includes("/") ? property : { ...property, id: `real/${toKebabCase(property.id)}` }));
 
 const OF_WATCHES = [...REUSED.filter((id) => id.startsWith("store/watch")), progressIsNotEarly.id];
-/** The properties of the clients' recipes that wait for the events of a watch. */
-const OF_WATCHERS = ["store/lock-exclusive", "store/queue-complete", "store/calls-end"];
+/** The properties that wait for the events of any watch, including a broken one. */
+const OF_WATCHERS = ["store/watches-catch-up", "store/lock-exclusive", "store/queue-complete", "store/calls-end"];
 
 /**
- * A watch only reads, so its bugs leave the log and the store intact. After any other violation, those may be wrong.
- * A watch that only reveals a wrong store violates {@link storeFollowsLog} first.
+ * A watch only reads, so its bugs leave the log, the store and the other watches intact. After any other violation,
+ * those may be wrong. A watch that only reveals a wrong store violates {@link storeFollowsLog} first.
  */
 export function consequencesOf({ property }: { readonly property: string }): readonly string[] | "all" {
-  return OF_WATCHES.includes(property) ? [...OF_WATCHES, ...OF_WATCHERS] : "all";
+  return OF_WATCHES.includes(property) ? OF_WATCHERS : "all";
 }

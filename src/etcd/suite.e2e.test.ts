@@ -222,6 +222,23 @@ describe("the suite", () => {
     expect([...furtherViolations(suite, scenarioWith(), violation)]).toEqual([]);
   });
 
+  test("goes on to check the other watches, but not the broken one", () => {
+    const create = () => suiteWith("reports progress too early");
+    const suite: ReturnType<typeof create> = { ...create(), system: (scenario) => create().system(scenario) };
+    const furtherWith = (...others: object[]) => {
+      // The stand-in sends every event to every watch, whatever its start and its key.
+      const scenario = scenarioWith({
+        workload: [{ ...BASE.workload[0], startRevision: 3 }, ...others, BASE.workload[1]],
+      });
+      const { violation } = Object(runScenario(suite, scenario).verdict);
+      return [...furtherViolations(suite, scenario, violation)];
+    };
+    expect(furtherWith()).toEqual([]);
+    expect(furtherWith({ ...BASE.workload[0], key: "other", session: 1 })).toMatchObject([
+      { violation: { property: "store/watch-filter" } },
+    ]);
+  });
+
   test.each([
     [undefined, 7, "m1 reports revision 2, but the entries that it has applied lead only to revision 1"],
     ["stores another value", 0, 'm1 reports a change of "k" at revision 2 with the wrong value'],
