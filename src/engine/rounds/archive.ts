@@ -5,6 +5,7 @@ import type { Plan } from "./course.ts";
 import type { Draws } from "./draws.ts";
 import type { Execution, PathEvent } from "./execution.ts";
 import { changeOf, type FieldPath, isComposite, order, relationOf } from "./fields.ts";
+import { openRequestsAt } from "./open-requests.ts";
 import type { Played } from "./play.ts";
 import type { ProcessVersion } from "./process.ts";
 import { UNLIMITED } from "./round.ts";
@@ -46,14 +47,22 @@ class Table {
   }
 }
 
-function meet(situation: Situation, point: Point): void {
-  if (situation.lastPlan === point.plan) return;
+/** Returns the rarity of the meeting: 1 divided by the plans that have met the situation, or 0 if this plan has before. */
+function meet(situation: Situation, point: Point): number {
+  if (situation.lastPlan === point.plan) return situation.shortest === point ? 1 : 0;
   situation.lastPlan = point.plan;
-  situation.plans++;
   if (point.length <= situation.rounds + DETOUR_MAX) situation.latest = point;
-  if (point.length >= situation.rounds) return;
-  situation.shortest = point;
-  situation.rounds = point.length;
+  if (point.length < situation.rounds) {
+    situation.shortest = point;
+    situation.rounds = point.length;
+  }
+  return 1 / ++situation.plans;
+}
+
+/** How rare the rarest step of a round is, and the open requests after its last request. Each is from 0 to 1. */
+export interface Rarity {
+  step: number;
+  requests: number;
 }
 
 /** The limit for each table, which bounds the memory of a search. */
@@ -75,6 +84,8 @@ const STEP_SHARE = 0.3;
 export class Archive {
   readonly #fields: readonly FieldPath[];
   readonly #steps = new Table();
+  /** The sequences of open requests. They only decide on follow-ups, and are never picked. */
+  readonly #requests = new Table();
   readonly #pairs: { readonly one: number; readonly other: number; readonly table: Table }[] = [];
   /** For each field, a hash of how a process compares with the others. */
   readonly #standings: Int32Array;
@@ -91,7 +102,8 @@ export class Archive {
   }
 
   /** Records the situations of the last round of a plan. */
-  record(plan: Plan, before: Execution, { execution, steps, process: focus }: Played): void {
+  record(plan: Plan, before: Execution, { execution, steps, process: focus }: Played): Rarity {
+    const rarity = { step: 0, requests: 0 };
     const { length } = plan.rounds;
     const { path, processes } = execution;
     const versions = before.processes.slice();
@@ -106,11 +118,16 @@ export class Archive {
       const isChosen = event === steps[count];
       if (!isChosen && event.kind !== "restart") continue;
       const point = isChosen ? { plan, length, steps: ++count } : end;
-      meet(this.#steps.get(kindOfStep(event, previous.state), point), point);
+      rarity.step = Math.max(rarity.step, meet(this.#steps.get(kindOfStep(event, previous.state), point), point));
+      if (event.kind === "operation")
+        rarity.requests = Math.max(
+          ...openRequestsAt(path, i).map((hash) => meet(this.#requests.get(hash, point), point)),
+        );
       if (isStepwise || (event.kind === "restart" && path[i - 2]?.effectsDone))
         this.#recordStandings(versions, process, previous, point);
     }
     if (!isStepwise) this.#recordStandings(processes, focus, before.processes[focus]!, end);
+    return rarity;
   }
 
   /** Records how a process compares with the others, in the pairs of fields of which it has changed one. */

@@ -39,6 +39,14 @@ export class Course {
     return this.#stages.at(-1)!.execution;
   }
 
+  get focus(): Focus {
+    return this.#stages.at(-1)!.focus;
+  }
+
+  copy(): Course {
+    return this.prefix(this.plan.rounds.length);
+  }
+
   /** Returns a new course with the first rounds of this one. */
   prefix(length: number, mixture = this.plan.mixture): Course {
     const { startKey, rounds } = this.plan;

@@ -124,7 +124,7 @@ class RoundPlayer implements Played {
         break;
       case "takeover":
         this.#takeOver();
-        if (addsLate && this.#leads(this.process)) this.#repeatAnswers(firstMessage);
+        if (addsLate && this.#leads(this.process)) this.#repeatOld(firstMessage, true);
         break;
       case "run":
         this.#run(this.#draws.pick(RUN_TIMEOUTS));
@@ -283,10 +283,13 @@ class RoundPlayer implements Played {
   #campaign(members: readonly number[]): void {
     // Some protocols change their leader only after a majority has missed the old one.
     const othersTimeOutAt = this.#draws.pick([1, 2, TAKEOVER_TRIES]);
+    // Old messages that arrive before the answers of the voters may be mistaken for them.
+    const oldMessages = this.#round.addsLate && this.#draws.chance(0.5) ? this.execution.messages.sent.length : 0;
     this.#spread();
     for (let i = 0; i < TAKEOVER_TRIES && !this.#isOver; i++) {
       if (i === othersTimeOutAt) this.#timeOutFollowers(members);
       this.#timeOut(this.process);
+      if (oldMessages > 0 && !this.#isOver) this.#repeatOld(oldMessages, false);
       this.#spread();
       if (this.#round.hops !== UNLIMITED) return;
       for (const member of members) this.#checkLeader(member);
@@ -412,15 +415,15 @@ class RoundPlayer implements Played {
       if (!this.#isOver) this.#deliver(message);
   }
 
-  /** Delivers to a new leader the last answer of each sender and shape among the first `count` messages. */
-  #repeatAnswers(count: number): void {
+  /** Delivers to the process the last message of each sender and shape among the first `count` messages. */
+  #repeatOld(count: number, onlyAnswers: boolean): void {
     const { execution } = this;
-    const answers = new Map<number, Message>();
+    const latest = new Map<number, Message>();
     for (const one of execution.messages.sent.slice(0, count))
-      if (one.to === this.process && one.isAnswer && execution.messages.mayArrive(one))
-        answers.set(mix(one.from, shapeOf(one.payload)), one);
-    for (const answer of answers.values())
-      if (!execution.isOver && this.steps.length < this.#round.steps) this.#deliver(answer);
+      if (one.to === this.process && (one.isAnswer || !onlyAnswers) && execution.messages.mayArrive(one))
+        latest.set(mix(one.from, shapeOf(one.payload)), one);
+    for (const message of latest.values())
+      if (!execution.isOver && this.steps.length < this.#round.steps) this.#deliver(message);
   }
 
   #count(event: PathEvent | null): PathEvent | null {

@@ -1,14 +1,16 @@
 import type { MachineTypes } from "../../../models/kernel/index.ts";
 import type { Property } from "../checkers/property.ts";
 import type { StreamKey } from "../simulator/random.ts";
-import { Archive, type Point } from "./archive.ts";
+import { Archive, type Point, type Rarity } from "./archive.ts";
 import { Course } from "./course.ts";
 import { Draws } from "./draws.ts";
 import type { Environment } from "./environment.ts";
+import { FollowUps } from "./follow-ups.ts";
 import { Judge } from "./judge.ts";
+import { leads } from "./leaders.ts";
 import { learnFields, learnHabits } from "./learning.ts";
 import type { Habits, Played } from "./play.ts";
-import { CALM, drawMixture, mutate, type Round, type Style } from "./round.ts";
+import { drawMixture, mutate, type Round, type Style } from "./round.ts";
 
 /** The number of plans from which the search learns the important fields. */
 const SAMPLE_PLANS = 12;
@@ -27,8 +29,10 @@ const INHERITED_SHARE = 0.3;
 const FUTILE_SHARE = 0.1;
 /** The share of the plans in which monitors see every step. */
 const THOROUGH_SHARE = 0.1;
-/** The probability that a process challenges the progress of a group without it, by the size of that group. */
-const CHALLENGE_SHARES = { minority: 1, majority: 0.25 };
+/** The factors from the rarity of a situation to the probability of follow-ups. */
+const FOLLOW_UPS = { ofStep: 0.6, ofRequests: 2 };
+/** How often the latest waiting follow-ups come before another plan, and how many may wait. */
+const [FOLLOW_UP_SHARE, WAITING_MAX] = [0.8, 200];
 /** The number of steps that judging a plan counts as. */
 const PLAN_OVERHEAD = 10;
 
@@ -43,9 +47,11 @@ export class RoundSearch {
   readonly #judge: Judge;
   /** Each style has its own archive, because the many situations of mixed plans would crowd out all others. */
   readonly #archives: Readonly<Record<Style, Archive>> | null = null;
+  readonly #followUps: FollowUps;
+  readonly #waiting: { readonly from: Course; readonly courses: Iterable<Course>; readonly style: Style }[] = [];
   #style: Style = "mixed";
   #plans = 0;
-  /** A challenge that seems to violate a property, and has not been returned yet. */
+  /** A follow-up that seems to violate a property, and has not been returned yet. */
   #suspect: Course | null = null;
 
   constructor(environment: Environment, properties: readonly Property<MachineTypes>[], key: StreamKey) {
@@ -56,6 +62,7 @@ export class RoundSearch {
     const samples = Array.from({ length: SAMPLE_PLANS }, () => this.#freshCourse().execution);
     const fields = learnFields(samples, this.#judge);
     this.#habits = { ...this.#habits, fields };
+    this.#followUps = new FollowUps(this.#habits, this.#draws, (course, round) => this.#add(course, round, false));
     this.#archives = { mixed: new Archive(fields), successions: new Archive(fields) };
   }
 
@@ -76,6 +83,11 @@ export class RoundSearch {
   /** Tries a few plans. Returns one that seems to violate a property, or null. */
   advance(): Course | null {
     const draws = this.#draws;
+    if (this.#waiting.length > 0 && draws.chance(FOLLOW_UP_SHARE)) {
+      const { from, courses, style } = this.#waiting.pop()!;
+      this.#style = style;
+      return this.#firstSuspect(courses, from);
+    }
     this.#style = draws.chance(SUCCESSIONS_SHARE) ? "successions" : "mixed";
     const point = draws.chance(FRESH_SHARES[this.#style]) ? null : this.#archives![this.#style].pick(draws);
     if (point === null) return this.#ifSuspect(this.#freshCourse(), 0);
@@ -128,37 +140,43 @@ export class RoundSearch {
     for (let i = 0; i < rounds; i++) this.#add(course, course.drawNext(this.#draws));
   }
 
-  #add(course: Course, round: Round): void {
+  #add(course: Course, round: Round, mayBeFutile = this.#draws.chance(FUTILE_SHARE)): Played | null {
     const before = course.execution;
-    const played = course.add(round, this.#draws.chance(FUTILE_SHARE));
-    if (played === null || played.execution.hasFailed || this.#archives === null) return;
-    this.#archives[this.#style].record(course.plan, before, played);
-    if (played.hasProgress) this.#challenge(course, played);
+    const played = course.add(round, mayBeFutile);
+    if (played === null || played.execution.hasFailed || this.#archives === null) return played;
+    const rarity = this.#archives[this.#style].record(course.plan, before, played);
+    if (this.hasLeaders) this.#planFollowUps(course, played, rarity);
+    if (played.hasProgress && this.#suspect === null)
+      this.#suspect = this.#firstSuspect(this.#followUps.afterProgress(course, played), course);
+    return played;
   }
 
-  /**
-   * Lets processes that have missed a leader's progress take over, each in a copy of the plan. A wrong decision shows
-   * only then, and nearly any other round would repair it.
-   */
-  #challenge(course: Course, { execution, group, process: leader }: Played): void {
+  /** The n-th plan that meets a situation gets follow-ups with a probability of about 1/n, so common ones cost little. */
+  #planFollowUps(course: Course, { execution, process }: Played, rarity: Rarity): void {
     const draws = this.#draws;
-    const { processes, path } = execution;
-    const outsiders = [...processes.keys()].filter((process) => ((group >> process) & 1) === 0);
-    const share = 2 * outsiders.length >= processes.length ? CHALLENGE_SHARES.minority : CHALLENGE_SHARES.majority;
-    for (const process of outsiders) {
-      if (this.#suspect !== null || !draws.chance(share)) continue;
-      const copy = course.prefix(course.plan.rounds.length);
-      const calm = { ...copy.drawNext(draws), ...CALM, process, group: ~(1 << leader), addsLate: false };
-      if (copy.add({ ...calm, kind: "takeover", resumes: false, flushes: draws.chance(0.5) }, false) === null) continue;
-      copy.add({ ...calm, kind: "resume", resumes: true });
-      this.#suspect = this.#ifSuspect(copy, path.length - 1);
+    const isRareRequest =
+      draws.chance(FOLLOW_UPS.ofRequests * rarity.requests) && leads(this.#habits.leaderTest, execution, process);
+    if (!isRareRequest && !draws.chance(FOLLOW_UPS.ofStep * rarity.step)) return;
+    const from = course.copy();
+    const courses = isRareRequest
+      ? this.#followUps.afterRareRequest(from, process)
+      : this.#followUps.afterRareStep(from);
+    if (this.#waiting.push({ from, courses, style: this.#style }) > WAITING_MAX) this.#waiting.shift();
+  }
+
+  /** @param from the plan that all the courses continue */
+  #firstSuspect(courses: Iterable<Course>, from: Course): Course | null {
+    for (const course of courses) {
+      const suspect = this.#ifSuspect(course, from.execution.path.length - 1);
+      if (suspect !== null) return suspect;
     }
+    return null;
   }
 
   #ifSuspect(course: Course, known: number): Course | null {
-    const challenge = this.#suspect;
+    const followUp = this.#suspect;
     this.#suspect = null;
-    if (challenge !== null) return challenge;
+    if (followUp !== null) return followUp;
     this.#plans++;
     const seesAllSteps = this.#draws.chance(THOROUGH_SHARE);
     return this.#judge.suspects(course.execution, { known, seesAllSteps }) ? course : null;

@@ -1,0 +1,120 @@
+/**
+ * Short continuations that bring out a wrong decision at the end of a plan. Random rounds would seldom do that, because
+ * nearly all of them repair the damage. Each method yields the continued copies of the plan that are worth judging.
+ */
+import type { Course } from "./course.ts";
+import type { Draws } from "./draws.ts";
+import { leads } from "./leaders.ts";
+import type { Habits, Played } from "./play.ts";
+import { CALM, type Round } from "./round.ts";
+
+/** The probability that a process challenges the progress of a group without it, by the size of that group. */
+const CHALLENGE_SHARES = { minority: 1, majority: 0.25 };
+/** The probability that a follower gets a turn as the leader. The former leader always gets one. */
+const FOLLOWER_SHARE = 0.3;
+/** The share of the takeovers in which the process gets old messages too. */
+const LATE_SHARES = { challenger: 0.4, nextLeader: 0.7 };
+/** The share of the pairs without progress that are judged. Judging costs more than their few steps. */
+const IDLE_PAIRS_SHARE = 0.25;
+/** The number of random requests that are tried after a rare one. */
+const NEXT_REQUESTS = 8;
+/** The share of a leader's answers after which it gets further requests. */
+const READ_BACK_SHARE = 0.2;
+
+const ONE_REQUEST = { kind: "request", requests: 1, keepsAnswer: true, resumes: false } as const;
+
+/** Plays a round as the search does, so that a rare result gets follow-ups of its own. */
+type Explore = (course: Course, round: Round) => Played | null;
+
+export class FollowUps {
+  readonly #habits: Habits;
+  readonly #draws: Draws;
+  readonly #explore: Explore;
+
+  constructor(habits: Habits, draws: Draws, explore: Explore) {
+    this.#habits = habits;
+    this.#draws = draws;
+    this.#explore = explore;
+  }
+
+  /** Processes that have missed a leader's progress take over. If a client has got an answer, more requests follow. */
+  *afterProgress(course: Course, { execution, group, process: leader, steps }: Played): Generator<Course> {
+    const draws = this.#draws;
+    const { processes } = execution;
+    const outsiders = [...processes.keys()].filter((process) => ((group >> process) & 1) === 0);
+    const share = 2 * outsiders.length >= processes.length ? CHALLENGE_SHARES.minority : CHALLENGE_SHARES.majority;
+    const hasAnswered = steps.some(({ effects }) => effects.some(({ kind }) => kind === "reply"));
+    if (hasAnswered && draws.chance(READ_BACK_SHARE)) yield* this.#ask(course, leader, { group });
+    for (const process of outsiders) {
+      if (hasAnswered && this.#leads(course, process))
+        yield* this.#ask(course, process, { group: ~group, addsLate: true });
+      if (!draws.chance(share)) continue;
+      const copy = course.copy();
+      const calm = { ...this.#calm(copy, process), group: ~(1 << leader) };
+      const [flushes, addsLate] = [draws.chance(0.5), draws.chance(LATE_SHARES.challenger)];
+      if (copy.add({ ...calm, kind: "takeover", resumes: false, flushes, addsLate }, false) === null) continue;
+      copy.add({ ...calm, kind: "resume" });
+      if (hasAnswered) copy.add({ ...calm, ...ONE_REQUEST, requestKind: draws.bits() });
+      yield copy;
+    }
+  }
+
+  /** The present leaders, the former one and some followers each lead a group of two. */
+  *afterRareStep(course: Course): Generator<Course> {
+    const draws = this.#draws;
+    const { leader, former } = course.focus;
+    for (const process of course.execution.processes.keys()) {
+      const copy = course.copy();
+      const calm = this.#calm(copy, process);
+      if (!this.#leads(copy, process)) {
+        if (process !== former && !draws.chance(FOLLOWER_SHARE)) continue;
+        const group = draws.pick([calm.group, ~(1 << leader) | (1 << process)]);
+        const addsLate = draws.chance(LATE_SHARES.nextLeader);
+        if (this.#explore(copy, { ...calm, kind: "takeover", group, resumes: false, addsLate }) === null) continue;
+        yield copy;
+      }
+      if (draws.chance(0.5)) this.#explore(copy, { ...calm, kind: "request", group: 1 << process });
+      yield* this.#pairs(copy, process);
+    }
+  }
+
+  /** The leader tries to finish its open requests in a group of two, or gets one more that nobody else hears of. */
+  *afterRareRequest(course: Course, leader: number): Generator<Course> {
+    yield* this.#pairs(course, leader);
+    for (let i = 0; i < NEXT_REQUESTS; i++) {
+      const request = { kind: "request", group: 1 << leader, requests: 1, requestKind: this.#draws.bits() } as const;
+      const copy = course.copy();
+      if (this.#explore(copy, { ...this.#calm(copy, leader), ...request })?.execution.hasFailed) yield copy;
+    }
+  }
+
+  /** A leader talks to each other process alone. Progress in so small a group is the most likely to be wrong. */
+  *#pairs(course: Course, leader: number): Generator<Course> {
+    for (const partner of course.execution.processes.keys()) {
+      if (partner === leader) continue;
+      const copy = course.copy();
+      const pair = { group: (1 << leader) | (1 << partner), endsAtProgress: this.#draws.chance(0.5) };
+      const played = this.#explore(copy, { ...this.#calm(copy, leader), ...pair, kind: "resume" });
+      if (played === null) continue;
+      if (played.hasProgress || played.execution.hasFailed || this.#draws.chance(IDLE_PAIRS_SHARE)) yield copy;
+    }
+  }
+
+  /** A process gets a request of each kind. A lost write or a stale state shows only in the answer to a read. */
+  *#ask(course: Course, process: number, settings: Partial<Round>): Generator<Course> {
+    for (const requestKind of this.#habits.requestKinds.keys()) {
+      const copy = course.copy();
+      if (copy.add({ ...this.#calm(copy, process), ...ONE_REQUEST, requestKind, ...settings }) !== null) yield copy;
+    }
+  }
+
+  #calm(course: Course, process: number): Round {
+    const draws = this.#draws;
+    const settings = { process, resumes: true, addsLate: false, restarts: draws.chance(0.7) };
+    return { ...course.drawNext(draws), ...CALM, ...settings };
+  }
+
+  #leads({ execution }: Course, process: number): boolean {
+    return leads(this.#habits.leaderTest, execution, process);
+  }
+}
