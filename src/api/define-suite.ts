@@ -170,7 +170,7 @@ function findMistake(own: AnySuite): ValidationError | null {
 
 /** Whether a function was copied from a whole suite, whose further searches run only with that very function. */
 function isInherited(own: AnySuite, member: "arbitrary" | "system"): boolean {
-  const holders = [own.walks, own.notes, own.componentRuns?.of, own.smallWorlds?.of];
+  const holders = [own.walks, own.notes, own.componentRuns?.of, own.smallWorlds?.of, own.rounds?.of];
   return holders.some((holder) => Object.values(holder ?? {}).includes(own[member]));
 }
 

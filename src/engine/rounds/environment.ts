@@ -28,7 +28,8 @@ export interface Screening {
   machinesOf(system: System<MachineTypes>, isGuarded: boolean): readonly ScreenedMachine[] | null;
   /** Returns the body of the request that an operation sends. */
   requestOf(operation: object): unknown;
-  recordCalls(processes: readonly object[], now: () => Micros): CallRecorder;
+  /** Needed if properties read the history of the clients. */
+  recordCalls?(this: void, processes: readonly object[], now: () => Micros): CallRecorder;
 }
 
 /** A request, and the operation of a workload that sends it. */

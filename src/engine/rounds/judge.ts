@@ -89,7 +89,7 @@ class Review {
   readonly #dispatch: ObserverDispatch<MachineTypes>;
   readonly #system: Environment["system"];
   readonly #views: readonly View[];
-  readonly #calls: CallRecorder;
+  readonly #calls: CallRecorder | undefined;
   readonly #options: JudgingOptions;
   #history = 0;
   #nowUs = 0;
@@ -107,7 +107,7 @@ class Review {
       reach() {},
       undecided() {},
     };
-    this.#calls = environment.recordCalls(this.#views, context.now);
+    this.#calls = environment.recordCalls?.(this.#views, context.now);
     for (const property of properties) {
       const monitor = property.monitor(context);
       if (property.dependsOn === "history") this.ofHistory.push(monitor);
@@ -136,7 +136,7 @@ class Review {
     const before = view.state;
     this.#nowUs = event.atUs;
     if (input?.kind === "request") {
-      this.#calls.start(input.id, view.id, input.body);
+      this.#calls?.start(input.id, view.id, input.body);
       this.#history = mix(this.#history, digestOf(input.body));
       for (const monitor of this.#exact) monitor.onRequest?.(view, input.id, input.body);
     }
@@ -145,7 +145,7 @@ class Review {
     view.incarnation = version.incarnation;
     view.state = this.#options.wrap?.(version.state) ?? version.state;
     if (kind === "stop") {
-      this.#calls.abort(view.id);
+      this.#calls?.abort(view.id);
       for (const monitor of [...this.#skipping, ...this.#exact]) monitor.onCrash?.(view);
       return;
     }
@@ -174,7 +174,7 @@ class Review {
     for (let i = 0; i < done.length; i++) {
       const effect = done[i]!;
       if (effect.kind === "reply") {
-        this.#calls.answer(effect.id, effect.response);
+        this.#calls?.answer(effect.id, effect.response);
         this.#history = mix(this.#history ^ digestOf(effect.id), digestOf(effect.response));
         this.answeredHistory = this.#history >> 2;
       }

@@ -1,6 +1,7 @@
 /** The search by rounds. It screens many executions outside the simulator, and runs only a few of them in it. */
 import { runScenario } from "../harness/run/run.ts";
 import type { Operation, Scenario } from "../harness/suite/scenario.ts";
+import type { Rounds } from "../harness/suite/search-hooks.ts";
 import type { AnySuite } from "../harness/suite/suite.ts";
 import { PathDirector } from "../rounds/director.ts";
 import { Draws } from "../rounds/draws.ts";
@@ -13,7 +14,9 @@ import { drawClock } from "../simulator/clock.ts";
 import { randomBits, streamKey } from "../simulator/random.ts";
 import { ScriptRecorder } from "../simulator/script/recorder.ts";
 import { allowedBy } from "../simulator/script/schema.ts";
+import { sideRoleOf } from "./side-searches.ts";
 import type { Strategy } from "./strategy.ts";
+import { generatedScenario } from "./timed-runs.ts";
 import { roundStepsAt } from "./walk-budget.ts";
 import { baseOfWalks, needsHeal, type Walk, walks, walksOf, withoutIdleLiveness, withScript } from "./walks.ts";
 
@@ -30,16 +33,27 @@ export const rounds: Strategy = {
   name: "rounds",
   noun: "screened run",
   isIncremental: true,
-  roleIn: (suite, plan) => (suite.walks?.screening === undefined ? null : walks.roleIn(suite, plan)),
+  roleIn(suite, plan) {
+    if (suite.rounds === undefined) return suite.walks?.screening === undefined ? null : walks.roleIn(suite, plan);
+    const isWanted = plan.runs >= suite.rounds.runsMin || plan.searches?.includes("rounds") === true;
+    return isWanted ? sideRoleOf(suite.rounds.of, suite, plan) : null;
+  },
   *attempts(job) {
-    const steps = job.generate((suite) => roundStepsAt(job.run, job.plan.runs, suite.walks!));
+    const own = job.suite.rounds;
+    const steps = own?.stepsAt(job.run) ?? job.generate((suite) => roundStepsAt(job.run, job.plan.runs, suite.walks!));
     if (steps === 0) return;
-    for (const run of screenedRunsOf(job.suite, baseOfWalks(job), steps, job.plan.profile.operationsMax)) {
+    const base = own?.baseOf(generatedScenario(job)) ?? baseOfWalks(job);
+    for (const run of screenedRunsOf(job.suite, base, steps, job.plan.profile.operationsMax)) {
       yield { make: () => run };
       if (!job.goesOn()) return;
     }
   },
 };
+
+/** Returns the settings of a suite that makes this search. */
+function settingsOf(suite: AnySuite): Pick<Rounds, "faults" | "operation" | "screening"> {
+  return suite.rounds ?? { ...suite.walks!, screening: suite.walks!.screening! };
+}
 
 /** A run of the simulator along a path that the search has chosen. */
 interface ScreenedRun extends Walk {
@@ -96,7 +110,8 @@ export function* screenedRunsOf(
     }
   }
   // Only the simulator can execute this system, so walks get the rest of the time.
-  yield* walksOf(suite, { ...base, seed: base.seed + 1 }, left / (4 * EVENT_COST), operationsMax);
+  if (suite.walks !== undefined)
+    yield* walksOf(suite, { ...base, seed: base.seed + 1 }, left / (4 * EVENT_COST), operationsMax);
 }
 
 /** Returns null if the system cannot be executed outside the simulator. */
@@ -106,9 +121,9 @@ export function environmentOf(
   operationsMax: number,
   isGuarded: boolean,
 ): Environment | null {
-  const { faults, operation: operationOf, screening } = suite.walks!;
+  const { faults, operation: operationOf, screening } = settingsOf(suite);
   const system = suite.system(base);
-  const machines = screening!.machinesOf(system, isGuarded);
+  const machines = screening.machinesOf(system, isGuarded);
   if (machines === null) return null;
   const ids = system.processes.map(({ id }) => id);
   const calls = new MachineCalls();
@@ -122,10 +137,16 @@ export function environmentOf(
     allowed: allowedBy(faults, system.isTcp),
     isConnected: system.connected?.(ids[0]!, ids.at(-1)!) === true,
     untilUs: base.phases.chaosMs * 1000,
-    recordCalls: screening!.recordCalls,
+    recordCalls: screening.recordCalls,
     drawRequest(previous, draw, preferred) {
-      const operation = operationOf(previous, randomBits(base.seed, draw, 2) >>> 1, ids[preferred], operationsMax);
-      return operation && { operation, process: ids.indexOf(operation.to), body: screening!.requestOf(operation) };
+      const operation = operationOf(
+        previous,
+        randomBits(base.seed, draw, 2) >>> 1,
+        ids[preferred]!,
+        operationsMax,
+        ids,
+      );
+      return operation && { operation, process: ids.indexOf(operation.to), body: screening.requestOf(operation) };
     },
   };
 }
@@ -138,15 +159,15 @@ export function runPath(
   key: number,
   mayHeal: boolean,
 ): ScreenedRun {
-  const endsRun = !mayHeal || !needsHeal(suite);
+  const endsRun = !mayHeal || suite.walks === undefined || !needsHeal(suite);
   const { failures } = execution.environment.system;
   const stayDown = failures && (endsRun ? [] : failures.drawLosses(key));
-  const script = { allows: suite.walks!.faults, events: [], stayDown, ...(endsRun && { endsRun }) };
+  const script = { allows: settingsOf(suite).faults, events: [], stayDown, ...(endsRun && { endsRun }) };
   const direct = () => new PathDirector(execution, !endsRun && (key & 1) === 1);
   const director = direct();
   const judged = runScenario(suite, withScript(base, script, director.workload as Operation[]), { director });
   return {
-    result: withoutIdleLiveness(suite, judged, director.workload),
+    result: endsRun ? judged : withoutIdleLiveness(suite, judged, director.workload),
     hasDiverged: director.hasDiverged,
     scenario() {
       const again = direct();

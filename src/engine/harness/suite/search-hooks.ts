@@ -12,6 +12,8 @@ import type { SmallWorlds } from "./small-worlds.ts";
 export interface SearchHooks<T extends MachineTypes, Op extends Operation, S> {
   /** If set, a campaign makes walks beside its generated runs. */
   readonly walks?: Walks<Op>;
+  /** If set, a large campaign makes the search by rounds, although the suite has no walks. */
+  readonly rounds?: Rounds<Op, S>;
   /** If set, a campaign makes runs of single components beside its generated runs. */
   readonly componentRuns?: ComponentRuns<S>;
   /**
@@ -113,6 +115,26 @@ export interface SideSearch {
    * it would test other scenarios or processes than the copy's own.
    */
   readonly of: { readonly arbitrary: unknown; readonly system: unknown };
+}
+
+/** The settings for the search by rounds in a suite without walks. Its runs check no liveness. */
+export interface Rounds<Op extends Operation = Operation, S = Scenario> extends SideSearch, Pick<Walks, "faults"> {
+  /** A campaign with fewer runs does not make this search, unless it is asked for by name. */
+  readonly runsMin: number;
+  /** Returns the steps of the search that belongs to a run number, or 0 if there is none. */
+  stepsAt(run: number): number;
+  /** Turns the generated scenario of that run into the one whose system and clocks the search uses. */
+  baseOf(generated: S): S;
+  /** Like {@link Walks.operation}, but also gets the ids of all processes. */
+  operation(
+    this: void,
+    previous: object | undefined,
+    draw: number,
+    preferred: ProcessId,
+    operationsMax: number,
+    ids: readonly ProcessId[],
+  ): Op | null;
+  readonly screening: Screening;
 }
 
 /** The settings for the component runs of a suite: short runs of a single component on a small generated input. */

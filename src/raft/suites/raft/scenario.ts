@@ -1,5 +1,6 @@
 import * as Schema from "effect/Schema";
 import { numberedIds } from "../../../../models/kernel/index.ts";
+import type { RaftRequest } from "../../../../models/raft/types.ts";
 import { PointSchema, phasesWithPartition, scenarioFields } from "../../../engine/harness/suite/scenario.ts";
 import { integer, Milliseconds, withDefault } from "../../../engine/harness/suite/schema.ts";
 import { raftConfigFields } from "../../etcd/raft-config.ts";
@@ -76,4 +77,24 @@ export type RaftScenario = typeof RaftScenarioSchema.Type;
 
 export function memberIdsOf(system: Pick<RaftSystemSpec, "voters" | "learners" | "spares">): string[] {
   return numberedIds("m", system.voters + system.learners + system.spares);
+}
+
+/** Returns the requests that an operation sends to its member. */
+export function requestsOf(operation: RaftOperation): readonly RaftRequest[] {
+  switch (operation.kind) {
+    case "propose": {
+      const { command, count } = operation;
+      return Array.from({ length: count }, (_, i) => ({
+        kind: "propose",
+        command: i === 0 ? command : `${command}.${i}`,
+      }));
+    }
+    case "changeMembership":
+      return [{ kind: "changeMembership", changes: operation.changes, joint: operation.joint }];
+    case "transferLeadership":
+      return [{ kind: "transferLeadership", to: operation.target }];
+    case "read":
+    case "leaveJoint":
+      return [{ kind: operation.kind }];
+  }
 }

@@ -1,5 +1,4 @@
 import { RAFT_NOTES } from "../../../../models/raft/index.ts";
-import type { RaftRequest } from "../../../../models/raft/types.ts";
 import { consistentReplies, consistentRepliesOfChain } from "../../../../properties/raft/consistent-replies.ts";
 import { raftProperties } from "../../../../properties/raft/index.ts";
 import { standardProfiles } from "../../../engine/generators/profiles.ts";
@@ -11,7 +10,8 @@ import { raftConfigError } from "../../etcd/raft-config.ts";
 import { quorumExemption, ROLE_NAMES } from "../../etcd/raft-members.ts";
 import { raftScenario } from "./arbitrary.ts";
 import { RaftNarrator } from "./narrator.ts";
-import { memberIdsOf, type RaftOperation, type RaftScenario, RaftScenarioSchema } from "./scenario.ts";
+import { raftRounds } from "./rounds.ts";
+import { memberIdsOf, type RaftOperation, type RaftScenario, RaftScenarioSchema, requestsOf } from "./scenario.ts";
 import { simplerSystems } from "./simplify.ts";
 import { raftWorlds } from "./small-worlds/index.ts";
 import { blockingNonVoter, canElectLeader, disruptiveServer, type RaftSuiteTypes, raftSystem } from "./system.ts";
@@ -62,7 +62,11 @@ const suite: SuiteOf<RaftSuiteTypes, RaftScenario> = {
 };
 
 /** Raft alone, with every fault of the simulator. */
-export const raftSuite: SuiteOf<RaftSuiteTypes, RaftScenario> = { ...suite, smallWorlds: raftWorlds(suite) };
+export const raftSuite: SuiteOf<RaftSuiteTypes, RaftScenario> = {
+  ...suite,
+  rounds: raftRounds,
+  smallWorlds: raftWorlds(suite),
+};
 
 function perform(world: World<RaftSuiteTypes>, operation: RaftOperation, index: number, self: string | null): void {
   const to = operation.to === "self" ? self : world.resolve(operation.to)?.id;
@@ -70,14 +74,7 @@ function perform(world: World<RaftSuiteTypes>, operation: RaftOperation, index: 
     world.skipOperation(index, `there is no ${operation.to}`);
     return;
   }
-  const send = (request: RaftRequest, number = 0) => world.request(to, requestId(index, number), request);
-  if (operation.kind === "propose")
-    for (let i = 0; i < operation.count; i++)
-      send({ kind: "propose", command: i === 0 ? operation.command : `${operation.command}.${i}` }, i);
-  else if (operation.kind === "changeMembership")
-    send({ kind: "changeMembership", changes: operation.changes, joint: operation.joint });
-  else if (operation.kind === "transferLeadership") send({ kind: "transferLeadership", to: operation.target });
-  else send({ kind: operation.kind });
+  for (const [number, request] of requestsOf(operation).entries()) world.request(to, requestId(index, number), request);
 }
 
 /**
