@@ -1,7 +1,6 @@
 /** The search by rounds. It screens many executions outside the simulator, and runs only a few of them in it. */
 import { runScenario } from "../harness/run/run.ts";
 import type { Operation, Scenario } from "../harness/suite/scenario.ts";
-import type { Rounds } from "../harness/suite/search-hooks.ts";
 import type { AnySuite } from "../harness/suite/suite.ts";
 import { PathDirector } from "../rounds/director.ts";
 import { Draws } from "../rounds/draws.ts";
@@ -51,7 +50,7 @@ export const rounds: Strategy = {
 };
 
 /** Returns the settings of a suite that makes this search. */
-function settingsOf(suite: AnySuite): Pick<Rounds, "faults" | "operation" | "screening"> {
+function settingsOf(suite: AnySuite): Pick<NonNullable<AnySuite["rounds"]>, "faults" | "operation" | "screening"> {
   return suite.rounds ?? { ...suite.walks!, screening: suite.walks!.screening! };
 }
 

@@ -5,6 +5,7 @@ import { searchesOf } from "../../../engine/searches/strategies.ts";
 import { bugNamed, loadCatalogue, patchedBug } from "../../../runner/bugs/catalogue.ts";
 import { WorkerPool } from "../../../runner/workers/pool.ts";
 import { raftRounds } from "./rounds.ts";
+import type { RaftScenario } from "./scenario.ts";
 import { raftSuite } from "./suite.ts";
 
 const profile = raftSuite.profiles.quick!;
@@ -19,7 +20,7 @@ test("a default campaign searches by rounds, and a short one only if it is asked
 });
 
 test("the simulator repeats the paths of the search, and they hold", () => {
-  const base = raftRounds.baseOf(scenarioOf(raftSuite, plan, 0));
+  const base = raftRounds.baseOf(scenarioOf(raftSuite, plan, 0) as RaftScenario);
   const runs = [...screenedRunsOf(raftSuite, base, 12_000, profile.operationsMax)];
   expect(runs.length).toBeGreaterThan(1);
   for (const { result, hasDiverged } of runs) expect([result.verdict.kind, hasDiverged]).toEqual(["holds", false]);
