@@ -93,6 +93,9 @@ const AUDITED_SHARES = [0.5, 0.75, 1];
 /** A message that changes its receiver this many times in a row is assumed to do so for ever. */
 const REPEATS_MAX = 8;
 
+/** The most states for the liveness of bounds within which no message arrives. */
+const SILENT_STATES_MAX = 2500;
+
 /** Explores with the cheapest settings, and starts again whenever they turn out to be too coarse. */
 export function explore<Op>(options: ExploreOptions<Op>): Explored {
   let precision: Precision = {
@@ -215,7 +218,7 @@ class Attempt<Op> {
       reason = part ? `${part} keeps growing` : error.message;
     }
     const { rules, isCut } = this.#space;
-    const { statesMax } = this.#options;
+    const statesMax = this.#livenessStatesMax();
     const isSafetyOnly = this.#isSafe && (end === "time" || end === "memory" || end === "size");
     const beyondConstraint = this.#safety?.beyondConstraint ?? 0;
     const search: Search = {
@@ -236,12 +239,23 @@ class Attempt<Op> {
     return {
       search,
       hasReaction: this.#safety?.hasReaction === true,
-      isSilent: this.#ids.length > 1 && this.#safety?.hasDelivery === false,
+      isSilent: this.#isSilent(),
       reached: [...this.#judge.reached],
       faults,
       obligations: this.#judge.obligations(),
       rules: rules.processes.rules,
     };
+  }
+
+  #isSilent(): boolean {
+    return this.#ids.length > 1 && this.#safety?.hasDelivery === false;
+  }
+
+  /** If the protocol has not begun within the bounds, a search that may give way to others does so early. */
+  #livenessStatesMax(): number {
+    const { statesMax, bounds } = this.#options;
+    const isBeforeTimers = bounds.timers === 0 && bounds.deviations === undefined && this.#isSilent();
+    return isBeforeTimers && Number.isFinite(statesMax) ? Math.min(statesMax, SILENT_STATES_MAX) : statesMax;
   }
 
   /** For a state machine, `corrupt` is a crash after which the process stays down. */
@@ -256,7 +270,7 @@ class Attempt<Op> {
   }
 
   #search(): "complete" | "violated" {
-    const { exploration, bytesMax, statesMax, collect, collectedMax } = this.#options;
+    const { exploration, bytesMax, collect, collectedMax } = this.#options;
     const [space, ids, judge, meter] = [this.#space, this.#ids, this.#judge, this.#meter];
     if (exploration.fold !== undefined && this.#precision.hasHistory)
       throw new SearchStop("unsupported", "a search with a fold cannot keep the history of the clients");
@@ -316,7 +330,7 @@ class Attempt<Op> {
       ids,
       meter,
       bytesMax,
-      statesMax,
+      statesMax: this.#livenessStatesMax(),
       symmetry,
       watchesGrowth: exploration.identity === undefined,
     });

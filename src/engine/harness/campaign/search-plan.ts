@@ -59,12 +59,13 @@ type Step = readonly [requests: number, timers: number, crashes: number, duplica
 
 /**
  * The bounds of the orderly searches. Each series spends its states on one thing, and ends at its first search that is
- * too large. The steps are coarse, because a breadth-first search finds a bug without having to finish.
+ * too large. The steps are coarse, because a breadth-first search finds a bug without having to finish. But a pass needs
+ * a complete search with an election, a write and a read, so `timers` begins with the smallest bounds that allow those.
  */
 // biome-ignore format: a table
 const SERIES: Readonly<Record<string, readonly Step[]>> = {
   liveness: [[1, 0, 1, 0, 0], [1, 2, 0, 0, 0], [1, 1, 1, 0, 0]],
-  timers: [[2, 1, 0, 0, 1], [2, 4, 0, 0, 1], [2, 24, 0, 0, 1], [3, 64, 0, 0, 1], [4, 64, 0, 0, 2]],
+  timers: [[2, 1, 0, 0, 0], [2, 1, 0, 0, 1], [2, 4, 0, 0, 1], [2, 24, 0, 0, 1], [3, 64, 0, 0, 1], [4, 64, 0, 0, 2]],
   crashes: [[2, 1, 1, 0, 0], [2, 2, 1, 0, 1], [3, 4, 2, 0, 1], [4, 12, 3, 1, 2]],
   deviations: [[3, 0, 0, 1, 1], [3, 0, 0, 1, 2], [3, 2, 0, 1, 2], [3, 3, 0, 2, 3], [4, 6, 1, 2, 4]],
   requests: [[5, 2, 0, 0, 0], [5, 4, 1, 0, 0], [8, 8, 2, 0, 0], [16, 24, 2, 0, 1]],
