@@ -79,6 +79,17 @@ export function limitedCombinations(expectations: readonly Expectation[]): reado
   return [...new Map(limits.map(({ incident }) => [sortParts(incident), incident])).values()];
 }
 
+/** Returns the incidents that have a limit of their own, but are not among the given ones. */
+export function limitedIncidentsBeyond(
+  expectations: readonly Expectation[],
+  given: readonly string[],
+): readonly string[] {
+  const limits = expectations.filter(({ incident, most }) => incident !== "*" && Number.isFinite(most));
+  return [...new Set(limits.map(({ incident }) => incident))].filter(
+    (one) => !given.some((name) => isAbout(one, name)),
+  );
+}
+
 function nearness({ service, incident }: Expectation): number {
   return (service === "*" ? 0 : 2) + (incident === "*" ? 0 : 1);
 }

@@ -158,6 +158,8 @@ export type ChangeKind =
 export interface Gate {
   /** The measured services and workloads that have a limit, such as `shop/web` or `Deployment shop/worker`. */
   readonly limited: readonly string[];
+  /** The incidents that have limits, but that `--incidents` leaves out. Absent if there are none. */
+  readonly unselected?: readonly string[];
   readonly hasBaseline: boolean;
   /**
    * The comparisons that could not be made because an earlier release wrote the baseline result. Each is a clause for

@@ -4,7 +4,7 @@ import { describe, expect, test } from "vitest";
 import { app, check } from "../../../test/check.ts";
 import { BROKEN, type Draft, draftOf, type Edit, EQUIVALENT, sound, WORSE } from "../../../test/check-relations.ts";
 import { problemsIn } from "./problems.ts";
-import { renderUnmet } from "./report/summary.ts";
+import { renderUnmet, renderVerdict } from "./report/summary.ts";
 import { checkAsJunit, checkAsMarkdown } from "./reports.ts";
 
 const checkDraft = ({ objects, incident, lines }: Draft) =>
@@ -133,4 +133,14 @@ test.each([
   ["Deployment web: { start: 1s }\nDeployment web: { start: 40s }", /expect:2: contradicts .*expect:1:/],
 ])("%j is refused", async (line, message) => {
   await expect(checkDraft(draftOf([({ lines }) => lines.push(line)]))).rejects.toThrow(message);
+});
+
+test("the limits that --incidents leaves out are named, and a pass needs another one", async () => {
+  const { objects } = draftOf([]);
+  const checkWith = async (limits: string) =>
+    (await check(objects, { incidents: ["pod-killed"] }, { "seatrial.expect": `default/web: { ${limits} }` })).result;
+  const none = await checkWith("node-lost: { outage: 0s }");
+  expect([none.verdict, none.gate!.undecided]).toEqual(["unknown", expect.stringContaining("leaves out node-lost")]);
+  const some = await checkWith("node-lost: { outage: 0s }, pod-killed: { outage: 10m }");
+  expect([some.verdict, renderVerdict(some)]).toEqual(["holds", expect.stringContaining("the limits in node-lost")]);
 });

@@ -7,7 +7,7 @@ import { containersOf } from "../application/selection.ts";
 import type { Described } from "../application/statements.ts";
 import { assess } from "../assessment.ts";
 import { measurementConditions } from "../conditions.ts";
-import { type Expectation, limitedCombinations } from "../expectations.ts";
+import { type Expectation, limitedCombinations, limitedIncidentsBeyond } from "../expectations.ts";
 import { loadExpectations, loadStatements } from "../expectations-file.ts";
 import { immutableFieldsOf, refusedChanges } from "../findings/changes.ts";
 import { summarizeFix } from "../fix/report.ts";
@@ -111,7 +111,9 @@ export async function checkManifests(
           ...measurementConditions({ steady, objects, facts, expectations, statements, limited, baseline }),
           ...(await guessConditions({ ...checked, limited, baseline, workers: options.workers })),
         ];
-  const { verdict, gate } = decideCheck(facts, limited, baseline, conditions);
+  const chosen = [...incidents.map(({ name }) => name), ...unsupported.map(({ incident }) => incident)];
+  const unselected = limitedIncidentsBeyond(expectations, chosen);
+  const { verdict, gate } = decideCheck(facts, { limited, unselected }, baseline, conditions);
   const workloads = servedWorkloads(objects, statements);
   const advice = new AdviceSimulator(checked, workloads);
   const risks = risksIn(facts, { workloads, locate, simulate: (tests) => advice.simulate(tests) });

@@ -41,7 +41,7 @@ export interface Condition extends UnmetCondition {
  */
 export function decideCheck(
   facts: Facts,
-  limited: readonly string[],
+  { limited, unselected }: Required<Pick<Gate, "limited" | "unselected">>,
   baseline: CheckResult | null,
   conditions: readonly Condition[],
 ): Pick<CheckResult, "verdict"> & { readonly gate: Gate } {
@@ -64,7 +64,12 @@ export function decideCheck(
       : []),
     ...(isOld ? ["whether the API accepts the change, because the baseline is of an earlier release"] : []),
   ];
-  const gate = { limited, hasBaseline: baseline !== null, unknownToBaseline };
+  const gate = {
+    limited,
+    hasBaseline: baseline !== null,
+    unknownToBaseline,
+    ...(unselected.length > 0 && { unselected }),
+  };
   const isComparable = uncompared.every((one) => OF_THE_MODEL.includes(one.id) || needsRevision(one));
   const all: readonly Condition[] = [
     ...conditions,
@@ -77,6 +82,12 @@ export function decideCheck(
       id: "incident/finished",
       isMet: (limited.length === 0 && baseline === null) || facts.incidents.every((run) => !run.cutShortBecause),
       reason: "An incident was cut short, so its figures cannot show that the downtime is acceptable.",
+    },
+    {
+      id: "limit/measured",
+      // Jobs may divide the incidents among themselves, or run none. But a job that runs some must check a limit.
+      isMet: unselected.length === 0 || limited.length > 0 || facts.incidents.length === 0,
+      reason: `No limit was checked, because --incidents leaves out ${joinNames(unselected, 3)}.`,
     },
     { id: "baseline/comparable", isMet: isComparable, reason: "Write the baseline again with this release." },
   ];

@@ -75,7 +75,7 @@ function assess(given: Facts, baseline: CheckResult | null = null, limits: Expec
   const facts = { ...measured, problems: problemsIn(measured, limits, baseline) };
   const limited = limitedServices(facts.incidents, limits);
   const risks = risksIn(facts, { workloads: [], locate: () => ({ file: "k8s/my web.yaml", line }) });
-  return { ...facts, ...decideCheck(facts, limited, baseline, []), risks };
+  return { ...facts, ...decideCheck(facts, { limited, unselected: [] }, baseline, []), risks };
 }
 
 const sarifOf = (result: CheckResult) =>

@@ -183,6 +183,7 @@ export function gapsIn(result: CheckResult): readonly string[] {
     ...(unsure.length === 0 ? [] : [`the possible dependencies of ${joinNames(unsure, 2)}`]),
     ...(skippedFiles.length === 0 ? [] : [`the Helm values in ${joinNames(skippedFiles, 2)}`]),
     ...skipped.filter(({ isAskedFor }) => isAskedFor).map(({ incident, reason }) => `${incident} (${reason})`),
+    ...(gate?.unselected === undefined ? [] : [`the limits in ${joinNames(gate.unselected, 3)}`]),
     ...(gate?.unknownToBaseline ?? []),
   ];
 }
