@@ -71,7 +71,7 @@ export class RequestCounter {
 }
 
 /** Watches the requests of all programs in a run. A loop leaves the run undecided, unless a listener violates a property. */
-export class RequestLoops {
+class RequestLoops {
   readonly monitor: SharedMonitor<OperatorTypes>;
   readonly #counters = new Map<ProcessId, RequestCounter>();
   readonly #listeners: ((loop: RequestLoop) => void)[] = [];
