@@ -11,6 +11,7 @@ import { serviceKey } from "./application/selection.ts";
 import { IGNORED_BY_FIGURES, lineOfStatement } from "./application/statements.ts";
 import { blockedIn, type Expectation, includesTarget, isDrain, isOfNodes, keyOfFigure } from "./expectations.ts";
 import { type ModelledState, subjectsToMeasure } from "./experiment.ts";
+import { probesOfUnknownPorts } from "./findings/ports.ts";
 import { hasWorkloads } from "./index.ts";
 import type { MeasuredSubjects } from "./meter.ts";
 import { limitsFor } from "./problems.ts";
@@ -218,14 +219,16 @@ function ports({ name, scope }: Subject, { steady }: Context): readonly Conditio
 }
 
 /** No warning may say that something behind the subject does not work at all, because the figures assume that it does. */
-function warnings({ name, scope }: Subject, { facts, statements, baseline }: Context): readonly Condition[] {
+function warnings({ name, scope }: Subject, context: Context): readonly Condition[] {
+  const { facts, statements, baseline } = context;
   const services = [...scope.providers].map(({ service }) => service);
   const names = [...scope.programs.keys(), ...services.map(displayNameOf)];
   const isBehind = ({ kind, namespace, name, key }: Finding) =>
     kind !== "NetworkPolicy"
       ? names.includes(displayName({ kind, namespace, name }))
       : services.some((one) => key?.split(" ").includes(serviceKey(one)) ?? one.metadata.namespace === namespace);
-  return facts.findings
+  const ofProbes = [...scope.programs.values()].flatMap(({ object }) => probesOfUnknownPorts(object, context));
+  return [...facts.findings, ...ofProbes]
     .filter((one) => one.severity === "warning" && IGNORED_BY_FIGURES.includes(one.id) && isBehind(one))
     .map((finding) => {
       const subject = displayName(finding);

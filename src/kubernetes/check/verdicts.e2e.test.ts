@@ -68,6 +68,22 @@ describe("a limit that holds only by an assumption is undecided until the printe
     };
     draft.add("networking.k8s.io/v1", "NetworkPolicy", "wall", { spec });
   };
+  const withMisprobedSidecar: Edit = ({ pod }) => {
+    const readinessProbe = { tcpSocket: { port: 9090 } };
+    pod["containers"].push({ name: "side", image: "side:1", ports: [{ containerPort: 7777 }], readinessProbe });
+  };
+  const withEarlyKill: Edit = ({ main }) => {
+    const livenessProbe = { tcpSocket: { port: 8080 }, periodSeconds: 2, failureThreshold: 2 };
+    Object.assign(main, { command: ["sh", "-c", "sleep 5; serve"], livenessProbe });
+  };
+  const withStrayPods: Edit = (draft) => {
+    const { template } = draft.addWorkload("other", 2, 9222)[0]["spec"];
+    for (const part of [template.metadata.labels, draft.web["spec"].template.metadata.labels]) part.tier = "all";
+    draft.objects.find(({ kind, metadata }) => kind === "Service" && metadata.name === "web")!["spec"].selector = {
+      tier: "all",
+    };
+    draft.lines.splice(0, draft.lines.length, "default/web: { outage: 1m }");
+  };
   const withReplicaSet: Edit = (draft) => Object.assign(draft.addWorkload("agent", 1)[0], { kind: "ReplicaSet" });
   const withTracing: Edit = (draft) => {
     const env = [{ name: "TRACING_HOST", value: "db" }];
@@ -91,6 +107,9 @@ describe("a limit that holds only by an assumption is undecided until the printe
     ["default/web: { ports: [8080] }", draftOf([BROKEN.secondPort, EQUIVALENT.secondPortTelemetry])],
     ["default/db: { optional: true }", draftOf([withTracing])],
     ["default/web: { harmless: [undeclared-port] }", draftOf([sound, WORSE.wrongTarget])],
+    ["Deployment default/web: { harmless: [undeclared-port] }", draftOf([sound, withMisprobedSidecar])],
+    ["Deployment default/web: { harmless: [probe-kills-start] }", draftOf([sound, withEarlyKill])],
+    ["default/web: { harmless: [selects-other-pods] }", draftOf([sound, withStrayPods])],
     ["NetworkPolicy default/wall: { harmless: [policy-blocks-service] }", draftOf([sound, withPolicy])],
     ["Ingress default/door: { endpointDelay: 2s }", draftOf([BROKEN.balancer, EQUIVALENT.className])],
     ["default/agent: { outage: any, failed: any }", draftOf([sound, withReplicaSet])],

@@ -11,7 +11,7 @@ import type { StatedValues, Statement } from "./types.ts";
 
 const SECONDS_MAX = 1800;
 
-/** The rules whose warnings say that pods or requests fail without any fault, although the simulated ones do not. */
+/** The rules whose warnings say that pods or requests fail, although the simulated ones do not. */
 export const IGNORED_BY_FIGURES: readonly string[] = [
   "undeclared-port",
   "wrong-address",
@@ -21,6 +21,12 @@ export const IGNORED_BY_FIGURES: readonly string[] = [
   "policy-blocks-service",
   "egress-without-dns",
   "host-network-without-dns",
+  "selects-other-pods",
+  "version-in-selector",
+  "probe-kills-start",
+  "liveness-needs-others",
+  "members-wait-for-each-other",
+  "heap-above-limit",
 ];
 
 interface Shape<T> {

@@ -115,33 +115,53 @@ export const servicePorts: Rule = (context) =>
     });
   });
 
+/** Returns the first probe of each container whose port number nothing else in the manifests gives to its pod. */
+function strayProbesOf(workload: KubeObject, context: Pick<Context, "objects">) {
+  if (!SERVING_KINDS.includes(workload.kind) || getsSidecar(workload)) return [];
+  const ports = context.objects.flatMap((one) =>
+    one.kind === "Service" && selects(one as Service, workload) ? ((one as Service).spec.ports ?? []) : [],
+  );
+  const isKnown = (port: number) =>
+    ports.some((one) => (one.targetPort || one.port) === port) || hasPort(workload, port, context);
+  return runningContainersOf(workload).flatMap(({ container, field }) =>
+    PROBES.flatMap((probe) => {
+      const { port, handler } = portOfProbe(container[probe]) ?? {};
+      if (typeof port !== "number" || isKnown(port)) return [];
+      const at = { field: `${field}.${probe}.${handler}.port`, key: container.name };
+      return [{ container, probe, port, at, ofService: ports.find((one) => one.port === port) }];
+    }).slice(0, 1),
+  );
+}
+
 /** Reports probes that use a Service's port instead of the container's port. A probe goes directly to the pod. */
 export const probesOfServicePorts: Rule = (context) =>
-  context.workloads
-    .filter((workload) => SERVING_KINDS.includes(workload.kind) && !getsSidecar(workload))
-    .flatMap((workload) => {
-      const ports = ofKind<Service>(context, "Service").flatMap((one) =>
-        selects(one, workload) ? (one.spec.ports ?? []) : [],
-      );
-      return runningContainersOf(workload).flatMap(({ container, field }) =>
-        PROBES.flatMap((probe) => {
-          const { port, handler } = portOfProbe(container[probe]) ?? {};
-          const mapped = ports.find((one) => one.port === port);
-          if (
-            mapped === undefined ||
-            ports.some((one) => (one.targetPort || one.port) === port) ||
-            hasPort(workload, mapped.port, context)
-          )
-            return [];
-          return finding(workload, "undeclared-port", "warning", {
-            field: `${field}.${probe}.${handler}.port`,
-            key: container.name,
+  context.workloads.flatMap((workload) =>
+    strayProbesOf(workload, context).flatMap(({ container, probe, port, at, ofService }) =>
+      ofService === undefined
+        ? []
+        : finding(workload, "undeclared-port", "warning", {
+            ...at,
             text: `may never pass its ${probe}: ${port} is the port of its Service, ${butItHas([container])}`,
-            fix: `probe port ${mapped.targetPort}`,
-          });
-        }).slice(0, 1),
-      );
-    });
+            fix: `probe port ${ofService.targetPort}`,
+          }),
+    ),
+  );
+
+/**
+ * Returns warnings about the other probes of unknown ports. Many programs have a built-in port for health checks, so
+ * reports leave these out. But simulated probes pass on any port, and no limit may rest on that.
+ */
+export function probesOfUnknownPorts(workload: KubeObject, context: Pick<Context, "objects">): readonly Finding[] {
+  return strayProbesOf(workload, context).flatMap(({ container, probe, port, at, ofService }) =>
+    ofService !== undefined
+      ? []
+      : finding(workload, "undeclared-port", "warning", {
+          ...at,
+          text: `may never pass the ${probe} of container ${container.name}, which uses port ${port}, ${butItHas([container])}`,
+          fix: "probe a port on which the program listens",
+        }),
+  );
+}
 
 /**
  * Reports pods that a Service selects by accident and that {@link servicePorts} does not catch: pods of Jobs, and pods
@@ -296,7 +316,7 @@ function mayListen(workload: KubeObject, port: number, context: Context): boolea
 }
 
 /** Whether a workload declares a port, or is configured with it: `--listen=:8080`, `PORT=8080`, `listen 80;`. */
-function hasPort(workload: KubeObject, port: number, { objects }: Context): boolean {
+function hasPort(workload: KubeObject, port: number, { objects }: Pick<Context, "objects">): boolean {
   // After the name of another host, it is the port of a server that the program calls.
   const pattern = new RegExp(
     `(?:(?<![\\w.:)}-])|(?<=(?:^|[^\\w.)}-]|0\\.0\\.0\\.0|localhost|IP\\)):))${port}(?![\\w.])`,
