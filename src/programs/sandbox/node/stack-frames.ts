@@ -20,15 +20,18 @@ export function locateStackLine(
 
 const FRAMES_MAX = 200;
 
-/** The frames of the current stack, innermost first. */
+/**
+ * Returns the frames of the current stack, innermost first. There are none within a program's own `prepareStackTrace`,
+ * where V8 formats every further stack as text.
+ */
 export function captureCallSites(): readonly NodeJS.CallSite[] {
   const { prepareStackTrace, stackTraceLimit } = Error;
-  const holder: { stack?: readonly NodeJS.CallSite[] } = {};
+  const holder: { stack?: readonly NodeJS.CallSite[] | string } = {};
   Error.prepareStackTrace = (_error, sites) => sites;
   Error.stackTraceLimit = FRAMES_MAX;
   try {
     Error.captureStackTrace(holder);
-    return holder.stack!;
+    return typeof holder.stack === "string" ? [] : holder.stack!;
   } finally {
     Object.assign(Error, { prepareStackTrace, stackTraceLimit });
   }
