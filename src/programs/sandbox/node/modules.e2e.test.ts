@@ -326,6 +326,12 @@ describe.each(["commonjs", "esnext"])("TypeScript for the module format %s", (mo
     expect(lines).toEqual(["true true"]);
   });
 
+  test("gets the options of the section ts-node", () => {
+    const sections = { compilerOptions: { module: "esnext" }, "ts-node": { compilerOptions: { module: "commonjs" } } };
+    const main = 'import "node:os"; console.log(typeof require);';
+    expect(linesOf({ "main.ts": main, "tsconfig.json": JSON.stringify(sections) })).toEqual(["function"]);
+  });
+
   test("may name a class in decorator metadata before a cycle of imports has defined it", () => {
     const model = (name: string, other: string) => `import { ${other} } from "./${other}";
       const mark = (..._all: unknown[]) => {};

@@ -122,7 +122,10 @@ function readNearest(known: Map<string, Tsconfig | null>, file: string, name: st
     const { parseTsconfig, createPathsMatcher } = require("get-tsconfig") as typeof import("get-tsconfig");
     try {
       const config = parseTsconfig(path);
-      return { options: config.compilerOptions ?? {}, paths: createPathsMatcher({ path, config }) };
+      // The simulator runs the sources as ts-node does, so its section overrides the options for a build.
+      const { "ts-node": ofTsNode } = config as { "ts-node"?: Pick<TsConfigJson, "compilerOptions"> };
+      const options = { ...config.compilerOptions, ...ofTsNode?.compilerOptions };
+      return { options, paths: createPathsMatcher({ path, config }) };
     } catch (error) {
       throw new Error(`${path}: ${(error as Error).message}`);
     }
