@@ -7,7 +7,7 @@ import { readScenarioDocument, SourceDocument } from "../loader/document.ts";
 import { loadVariant } from "../loader/patched-suites.ts";
 import { defaultRealSuitesOf, type RealOptions, realComponentsFor } from "../loader/real-components.ts";
 import { loadScenarioOrFailure, modulesNamedIn, realOptionsFor, validateScenario } from "../loader/scenarios.ts";
-import { suiteNamed } from "../loader/suites.ts";
+import { suiteNamed, suitesIn } from "../loader/suites.ts";
 import { UsageError } from "../loader/usage-error.ts";
 import { warn } from "../loader/writing.ts";
 import { outsidePromiseJobs } from "../outside-promises.ts";
@@ -196,9 +196,13 @@ async function campaignOf(
     const { suite, plan, patched } = (await planSearches([options.bug], { ...options, seed }))[0]!;
     return { suite, plan, bug: patched };
   }
-  if (options.suite === undefined && suites.length > 1)
-    throw new UsageError(`expected --suite with one of ${suites.map(({ name }) => name).join(", ")}`);
-  const suite = suiteNamed(suites, options.suite ?? suites[0]!.name);
+  const own = (await Promise.all((options.suites ?? []).map((module) => suitesIn(module)))).flat();
+  const candidates = own.length > 0 ? own : suites;
+  if (options.suite === undefined && candidates.length > 1)
+    throw new UsageError(
+      `expected --suite with one of ${suites.map(({ name }) => name).join(", ")}, or --suites with the file of a simulation`,
+    );
+  const suite = suiteNamed(suites, options.suite ?? candidates[0]!.name);
   return {
     suite,
     // A run number has all its attempts only in a large campaign.
