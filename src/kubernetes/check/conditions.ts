@@ -11,6 +11,7 @@ import { serviceKey } from "./application/selection.ts";
 import { IGNORED_BY_FIGURES, lineOfStatement } from "./application/statements.ts";
 import { blockedIn, type Expectation, includesTarget, isDrain, isOfNodes, keyOfFigure } from "./expectations.ts";
 import { type ModelledState, subjectsToMeasure } from "./experiment.ts";
+import { wrongAddressesOf } from "./findings/backends.ts";
 import { probesOfUnknownPorts } from "./findings/ports.ts";
 import { hasWorkloads } from "./index.ts";
 import type { MeasuredSubjects } from "./meter.ts";
@@ -219,16 +220,22 @@ function ports({ name, scope }: Subject, { steady }: Context): readonly Conditio
 }
 
 /** No warning may say that something behind the subject does not work at all, because the figures assume that it does. */
-function warnings({ name, scope }: Subject, context: Context): readonly Condition[] {
-  const { facts, statements, baseline } = context;
+function warnings({ name, object }: Subject, context: Context): readonly Condition[] {
+  const { application, facts, statements, baseline } = context;
+  // A dependency that is only possible counts too, because the other reading would not show its failure either.
+  const scope = scopeOf([object], application, "named");
   const services = [...scope.providers].map(({ service }) => service);
   const names = [...scope.programs.keys(), ...services.map(displayNameOf)];
   const isBehind = ({ kind, namespace, name, key }: Finding) =>
     kind !== "NetworkPolicy"
       ? names.includes(displayName({ kind, namespace, name }))
       : services.some((one) => key?.split(" ").includes(serviceKey(one)) ?? one.metadata.namespace === namespace);
-  const ofProbes = [...scope.programs.values()].flatMap(({ object }) => probesOfUnknownPorts(object, context));
-  return [...facts.findings, ...ofProbes]
+  // These warnings are too uncertain for a report, but a limit must not rest on their being wrong.
+  const unreported = [...scope.programs.values()].flatMap(({ object }) => [
+    ...probesOfUnknownPorts(object, context),
+    ...wrongAddressesOf(object, context, "implied"),
+  ]);
+  return [...facts.findings, ...unreported]
     .filter((one) => one.severity === "warning" && IGNORED_BY_FIGURES.includes(one.id) && isBehind(one))
     .map((finding) => {
       const subject = displayName(finding);

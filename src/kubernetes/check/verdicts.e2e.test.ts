@@ -68,7 +68,13 @@ describe("a limit that holds only by an assumption is undecided until the printe
     };
     draft.add("networking.k8s.io/v1", "NetworkPolicy", "wall", { spec });
   };
-  const withMisprobedSidecar: Edit = ({ pod }) => {
+  const withUrlWithoutPort: Edit = (draft) => {
+    draft.addWorkload("api", 2);
+    draft.main["env"] = [{ name: "API_URL", value: "http://api" }];
+    draft.lines.splice(0, draft.lines.length, "default/web: { outage: 1m }");
+  };
+  const withMisprobedSidecar: Edit = ({ web, pod }) => {
+    web["spec"].template.metadata.annotations = { "linkerd.io/inject": "enabled" };
     const readinessProbe = { tcpSocket: { port: 9090 } };
     pod["containers"].push({ name: "side", image: "side:1", ports: [{ containerPort: 7777 }], readinessProbe });
   };
@@ -109,6 +115,7 @@ describe("a limit that holds only by an assumption is undecided until the printe
     ["default/web: { harmless: [undeclared-port] }", draftOf([sound, WORSE.wrongTarget])],
     ["Deployment default/web: { harmless: [undeclared-port] }", draftOf([sound, withMisprobedSidecar])],
     ["Deployment default/web: { harmless: [probe-kills-start] }", draftOf([sound, withEarlyKill])],
+    ["Deployment default/web: { harmless: [wrong-address] }", draftOf([sound, withUrlWithoutPort])],
     ["default/web: { harmless: [selects-other-pods] }", draftOf([sound, withStrayPods])],
     ["NetworkPolicy default/wall: { harmless: [policy-blocks-service] }", draftOf([sound, withPolicy])],
     ["Ingress default/door: { endpointDelay: 2s }", draftOf([BROKEN.balancer, EQUIVALENT.className])],

@@ -10,7 +10,7 @@ import { settingsOf } from "../application/guesses/settings.ts";
 import { containersOf, selects } from "../application/selection.ts";
 import { referencesIn } from "../references.ts";
 import type { Finding } from "../result.ts";
-import { besides, finding, ofKind, type Rule } from "./context.ts";
+import { besides, type Context, finding, ofKind, type Rule } from "./context.ts";
 
 /**
  * Rules that check references by name: from Ingresses, routes, webhooks and APIServices to Services, and from pods to
@@ -127,13 +127,26 @@ export const serviceAccounts: Rule = (context) => {
   });
 };
 
-export const addresses: Rule = ({ workloads, objects, application }) =>
-  workloads.flatMap((workload) => {
-    const [namespace, providers] = [workload.metadata.namespace ?? "default", application?.providers ?? new Map()];
-    const found = containersOf(workload).flatMap((container) => {
-      const settings = settingsOf(workload, container, objects);
-      return settings.flatMap((setting) =>
-        wrongPortsIn(setting, namespace, providers).map(({ service, port }) => {
+export const addresses: Rule = (context) =>
+  context.workloads.flatMap((workload) => wrongAddressesOf(workload, context, "written"));
+
+/**
+ * Reports the addresses of Services that lack their port.
+ *
+ * @param ports `implied` selects the URLs without a port. A program may add one itself, so those count only for limits
+ */
+export function wrongAddressesOf(
+  workload: KubeObject,
+  { objects, application }: Pick<Context, "objects" | "application">,
+  ports: "written" | "implied",
+): readonly Finding[] {
+  const [namespace, providers] = [workload.metadata.namespace ?? "default", application?.providers ?? new Map()];
+  const found = containersOf(workload).flatMap((container) => {
+    const settings = settingsOf(workload, container, objects);
+    return settings.flatMap((setting) =>
+      wrongPortsIn(setting, namespace, providers)
+        .filter(({ isImplied }) => isImplied === (ports === "implied"))
+        .map(({ service, port }) => {
           // A command that also has a right address may never use the other one, such as that for TLS.
           const isSpare = (setting.kind === "argument" ? settings.filter(({ kind }) => kind === "argument") : [])
             .flatMap((one) => providersNamedIn(one, namespace, providers))
@@ -145,10 +158,10 @@ export const addresses: Rule = ({ workloads, objects, application }) =>
             fix: `use a port of the Service: ${service.spec.ports?.map((one) => one.port).join(", ")}`,
           });
         }),
-      );
-    });
-    return oncePerKey(found.toSorted((a, b) => Number(a.severity === "warning") - Number(b.severity === "warning")));
+    );
   });
+  return oncePerKey(found.toSorted((a, b) => Number(a.severity === "warning") - Number(b.severity === "warning")));
+}
 
 /**
  * Reports an address that lacks the prefix or suffix which both the workload and the Service have in their names.

@@ -117,7 +117,6 @@ export const servicePorts: Rule = (context) =>
 
 /** Returns the first probe of each container whose port number nothing else in the manifests gives to its pod. */
 function strayProbesOf(workload: KubeObject, context: Pick<Context, "objects">) {
-  if (!SERVING_KINDS.includes(workload.kind) || getsSidecar(workload)) return [];
   const ports = context.objects.flatMap((one) =>
     one.kind === "Service" && selects(one as Service, workload) ? ((one as Service).spec.ports ?? []) : [],
   );
@@ -135,25 +134,27 @@ function strayProbesOf(workload: KubeObject, context: Pick<Context, "objects">) 
 
 /** Reports probes that use a Service's port instead of the container's port. A probe goes directly to the pod. */
 export const probesOfServicePorts: Rule = (context) =>
-  context.workloads.flatMap((workload) =>
-    strayProbesOf(workload, context).flatMap(({ container, probe, port, at, ofService }) =>
-      ofService === undefined
-        ? []
-        : finding(workload, "undeclared-port", "warning", {
-            ...at,
-            text: `may never pass its ${probe}: ${port} is the port of its Service, ${butItHas([container])}`,
-            fix: `probe port ${ofService.targetPort}`,
-          }),
-    ),
-  );
+  context.workloads
+    .filter((workload) => SERVING_KINDS.includes(workload.kind) && !getsSidecar(workload))
+    .flatMap((workload) =>
+      strayProbesOf(workload, context).flatMap(({ container, probe, port, at, ofService }) =>
+        ofService === undefined
+          ? []
+          : finding(workload, "undeclared-port", "warning", {
+              ...at,
+              text: `may never pass its ${probe}: ${port} is the port of its Service, ${butItHas([container])}`,
+              fix: `probe port ${ofService.targetPort}`,
+            }),
+      ),
+    );
 
 /**
- * Returns warnings about the other probes of unknown ports. Many programs have a built-in port for health checks, so
- * reports leave these out. But simulated probes pass on any port, and no limit may rest on that.
+ * Returns warnings about the other probes of unknown ports. Many programs have a built-in port for health checks, and
+ * an injected sidecar may add one, so reports leave these out. But simulated probes pass on any port, and no limit may rest on that.
  */
 export function probesOfUnknownPorts(workload: KubeObject, context: Pick<Context, "objects">): readonly Finding[] {
   return strayProbesOf(workload, context).flatMap(({ container, probe, port, at, ofService }) =>
-    ofService !== undefined
+    ofService !== undefined && !getsSidecar(workload)
       ? []
       : finding(workload, "undeclared-port", "warning", {
           ...at,

@@ -288,12 +288,19 @@ export function providersNamedIn(
   });
 }
 
+/** Returns the port that a URL without one stands for, given the texts around its host. */
+function impliedPortOf(before: string, after: string): number | undefined {
+  // A variable may follow the colon.
+  if (after.startsWith(":")) return undefined;
+  return before.endsWith("http://") ? 80 : before.endsWith("https://") ? 443 : undefined;
+}
+
 /** Returns the Services that an environment variable or argument names with a port that the Service does not have. */
 export function wrongPortsIn(
   setting: Setting,
   namespace: string,
   providers: ReadonlyMap<string, Provider>,
-): readonly { readonly service: Service; readonly port: number }[] {
+): readonly { readonly service: Service; readonly port: number; readonly isImplied: boolean }[] {
   if (setting.kind === "file") return [];
   return [...setting.text.matchAll(HOST)].flatMap(({ 1: lead, 2: host = "", 3: digits, 0: all, index }) => {
     const provider = resolve(host, namespace, providers);
@@ -302,12 +309,15 @@ export function wrongPortsIn(
       (lead !== undefined || host.includes(".") || ADDRESS.test(setting.name)) &&
       !/image/i.test(setting.name) &&
       !/[@.]/.test(setting.text.charAt(index + all.length));
-    if (provider === undefined || digits === undefined || !isAddress || seemsOptional(provider, setting)) return [];
+    const isImplied = digits === undefined;
+    const port = isImplied
+      ? impliedPortOf(setting.text.slice(0, index), setting.text.slice(index + all.length))
+      : Number(digits);
+    if (provider === undefined || port === undefined || !isAddress || seemsOptional(provider, setting)) return [];
     const { service } = provider;
-    const port = Number(digits);
     return service.spec.clusterIP === "None" || service.spec.ports?.some((one) => one.port === port)
       ? []
-      : { service, port };
+      : { service, port, isImplied };
   });
 }
 
