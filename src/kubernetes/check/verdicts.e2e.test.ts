@@ -70,7 +70,7 @@ describe("a limit that holds only by an assumption is undecided until the printe
   };
   const withUrlWithoutPort: Edit = (draft) => {
     draft.addWorkload("api", 2);
-    draft.main["env"] = [{ name: "API_URL", value: "http://api" }];
+    draft.main["args"] = ["--api=http://api"];
     draft.lines.splice(0, draft.lines.length, "default/web: { outage: 1m }");
   };
   const withMisprobedSidecar: Edit = ({ web, pod }) => {

@@ -131,7 +131,7 @@ export const addresses: Rule = (context) =>
   context.workloads.flatMap((workload) => wrongAddressesOf(workload, context, "written"));
 
 /**
- * Reports the addresses of Services that lack their port.
+ * Reports the addresses with a port that their Service does not have.
  *
  * @param ports `implied` selects the URLs without a port. A program may add one itself, so those count only for limits
  */
@@ -151,10 +151,10 @@ export function wrongAddressesOf(
           const isSpare = (setting.kind === "argument" ? settings.filter(({ kind }) => kind === "argument") : [])
             .flatMap((one) => providersNamedIn(one, namespace, providers))
             .some((provider) => provider.service === service);
-          return finding(workload, "wrong-address", isSpare ? "note" : "warning", {
+          return finding(workload, "wrong-address", isSpare && ports === "written" ? "note" : "warning", {
             field: setting.field,
             key: displayNameOf(service),
-            text: `names the port ${port} of ${displayNameOf(service)}, which it lacks (${setting.evidence})`,
+            text: `${ports === "written" ? "names the" : "uses the default"} port ${port} of ${displayNameOf(service)}, which it lacks (${setting.evidence})`,
             fix: `use a port of the Service: ${service.spec.ports?.map((one) => one.port).join(", ")}`,
           });
         }),

@@ -115,7 +115,10 @@ export const servicePorts: Rule = (context) =>
     });
   });
 
-/** Returns the first probe of each container whose port number nothing else in the manifests gives to its pod. */
+/**
+ * Returns for each container a probe whose port number nothing else in the manifests gives to its pod. A probe that uses
+ * the port of a Service comes first.
+ */
 function strayProbesOf(workload: KubeObject, context: Pick<Context, "objects">) {
   const ports = context.objects.flatMap((one) =>
     one.kind === "Service" && selects(one as Service, workload) ? ((one as Service).spec.ports ?? []) : [],
@@ -128,7 +131,9 @@ function strayProbesOf(workload: KubeObject, context: Pick<Context, "objects">) 
       if (typeof port !== "number" || isKnown(port)) return [];
       const at = { field: `${field}.${probe}.${handler}.port`, key: container.name };
       return [{ container, probe, port, at, ofService: ports.find((one) => one.port === port) }];
-    }).slice(0, 1),
+    })
+      .toSorted((a, b) => Number(b.ofService !== undefined) - Number(a.ofService !== undefined))
+      .slice(0, 1),
   );
 }
 
