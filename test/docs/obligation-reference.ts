@@ -4,7 +4,7 @@ const INTRODUCTION = `# What a pass needs
 
 <!-- Generated from src/engine/checkers/obligations.ts. UPDATE=1 npm test rewrites this file. -->
 
-An *obligation* is something that must happen for a pass to mean anything. \`run\`, \`report\`, \`verify\`, \`replay\`, \`check-history\` and tests all use this table for their [verdict](../guides/running.md#verdicts). The effect of an unmet obligation depends on the size of the test, because a small test may miss something by chance.`;
+An *obligation* is something that must happen for a pass to mean anything. \`run\`, \`report\`, \`verify\`, \`replay\`, \`check\`, \`check-history\` and tests all use this table for their [verdict](../guides/running.md#verdicts). The effect of an unmet obligation depends on the size of the test, because a small test may miss something by chance.`;
 
 const SECTIONS = {
   part: "## Needed by every test\n\nEven a shard is undecided without these.",
