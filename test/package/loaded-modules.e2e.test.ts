@@ -18,7 +18,7 @@ beforeAll(async () => {
   cpSync(project.at("node_modules/seatrial/examples"), project.at("examples"), { recursive: true });
   project.write(
     "history.jsonl",
-    '{"process":0,"type":"invoke","f":"read","value":null}\n{"process":0,"type":"ok","f":"read","value":null}\n',
+    '{"client":0,"op":"write","value":1,"start":0,"end":1}\n{"client":0,"op":"read","value":1,"start":2,"end":3}\n',
   );
   project.write(
     "web.yaml",

@@ -318,7 +318,7 @@ export const OBLIGATIONS = {
     reason: () => "no call succeeded, so the history shows nothing",
   },
   "history/observed": {
-    text: "Some answer in a history shows the effect of a write. With fewer than three writes to registers, a read after one is enough.",
+    text: "Some answer in a history shows the effect of a write. With fewer than three writes to registers, a read that could have seen one is enough.",
     remedy: "Record reads that follow the writes.",
     unmet: "undecided",
     sizeMin: "part",

@@ -50,13 +50,14 @@ export function countOrderObservations(history: ParsedHistory): ObligationCounts
 function hasReadAfterFewWrites({ model, calls, operations }: ParsedHistory): boolean {
   const isRead = ({ op }: Call<unknown>) => model.effect?.(op) === "reads";
   const writes = calls.filter((call) => !isRead(call));
-  const follows = (read: Call<unknown>, write: Call<unknown>) =>
-    read.invokedAt > write.invokedAt && model.partition?.(read.op) === model.partition?.(write.op);
+  // The starts are not compared, because the order of two equal ones depends on the order of the lines.
+  const maySee = (read: Call<unknown>, write: Call<unknown>) =>
+    read.returnedAt > write.invokedAt && model.partition?.(read.op) === model.partition?.(write.op);
   const reads = calls.filter((call) => isRead(call) && Number.isFinite(call.returnedAt));
   // The calls that had no effect are not in `calls`. They count as writes here, because they may be failed ones.
   return (
     writes.length + operations - calls.length < WRITES_MIN &&
-    writes.some((write) => reads.some((read) => follows(read, write)))
+    writes.some((write) => reads.some((read) => maySee(read, write)))
   );
 }
 
