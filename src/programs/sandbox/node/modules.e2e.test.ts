@@ -328,8 +328,9 @@ describe.each(["commonjs", "esnext"])("TypeScript for the module format %s", (mo
 
   test("gets the options of the section ts-node", () => {
     const sections = { compilerOptions: { module: "esnext" }, "ts-node": { compilerOptions: { module: "commonjs" } } };
-    const main = 'import "node:os"; console.log(typeof require);';
-    expect(linesOf({ "main.ts": main, "tsconfig.json": JSON.stringify(sections) })).toEqual(["function"]);
+    // Only a CommonJS module has a `this`.
+    const main = 'import "node:os"; console.log(typeof require, eval("typeof this"));';
+    expect(linesOf({ "main.ts": main, "tsconfig.json": JSON.stringify(sections) })).toEqual(["function object"]);
   });
 
   test("may name a class in decorator metadata before a cycle of imports has defined it", () => {
