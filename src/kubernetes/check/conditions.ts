@@ -230,7 +230,7 @@ function warnings({ name, object }: Subject, context: Context): readonly Conditi
     kind !== "NetworkPolicy"
       ? names.includes(displayName({ kind, namespace, name }))
       : services.some((one) => key?.split(" ").includes(serviceKey(one)) ?? one.metadata.namespace === namespace);
-  // These warnings are too uncertain for a report, but a limit must not rest on their being wrong.
+  // These warnings are too uncertain for a report, but they still leave a limit undecided.
   const unreported = [...scope.programs.values()].flatMap(({ object }) => [
     ...probesOfUnknownPorts(object, context),
     ...wrongAddressesOf(object, context, "implied"),

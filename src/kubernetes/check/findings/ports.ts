@@ -155,7 +155,8 @@ export const probesOfServicePorts: Rule = (context) =>
 
 /**
  * Returns warnings about the other probes of unknown ports. Many programs have a built-in port for health checks, and
- * an injected sidecar may add one, so reports leave these out. But simulated probes pass on any port, and no limit may rest on that.
+ * an injected sidecar may add one, so reports leave these warnings out. Simulated probes pass on any port, however, so
+ * a limit is undecided until the user states that such a warning is harmless.
  */
 export function probesOfUnknownPorts(workload: KubeObject, context: Pick<Context, "objects">): readonly Finding[] {
   return strayProbesOf(workload, context).flatMap(({ container, probe, port, at, ofService }) =>
