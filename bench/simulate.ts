@@ -2,10 +2,10 @@ import { addRun, emptyTotals, scenarioOf } from "../src/engine/harness/campaign/
 import { runScenario } from "../src/engine/harness/run/run.ts";
 import type { Scenario } from "../src/engine/harness/suite/scenario.ts";
 import type { AnySuite } from "../src/engine/harness/suite/suite.ts";
-import type { RaftScenario } from "../src/raft/suites/raft/scenario.ts";
-import { raftSuite } from "../src/raft/suites/raft/suite.ts";
-import type { StoreScenario } from "../src/raft/suites/store/scenario.ts";
-import { storeSuite } from "../src/raft/suites/store/suite.ts";
+import type { RaftScenario } from "../src/raft-suites/raft/scenario.ts";
+import { raftSuite } from "../src/raft-suites/raft/suite.ts";
+import type { StoreScenario } from "../src/raft-suites/store/scenario.ts";
+import { storeSuite } from "../src/raft-suites/store/suite.ts";
 
 /** The figures of a campaign on one core. */
 export interface SimulateFigures {

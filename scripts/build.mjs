@@ -45,7 +45,7 @@ for (const folder of ["src/programs/sandbox/go", "src/kubernetes/real/go", "src/
   for (const file of readdirSync(top + folder, { recursive: true, encoding: "utf8" }))
     if (file.endsWith(".txt") && !file.includes("testdata"))
       cpSync(`${top}${folder}/${file}`, `${top}dist/${folder}/${file}`);
-cpSync(`${top}src/etcd/etcd.proto`, `${top}dist/src/etcd/etcd.proto`);
+cpSync(`${top}src/real-etcd/etcd.proto`, `${top}dist/src/real-etcd/etcd.proto`);
 
 // `exports` leads the paths of earlier releases to these modules. No other file can be imported by its path.
 cpSync(`${top}src/compat/compat.json`, `${top}dist/src/compat/compat.json`);

@@ -43,7 +43,7 @@ const GROUPS: readonly Group[] = [
     name: "e2e-models",
     files: [
       "{models,properties,scenarios,upstream}/**/*",
-      "src/{api,engine,raft}/**/*",
+      "src/{api,engine,raft-suites}/**/*",
       "src/kubernetes/{check,cluster,operators,serve,suites}/**/*",
       "src/entries/built-in-suites",
     ],

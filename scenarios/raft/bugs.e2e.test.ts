@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterAll, describe, expect, test } from "vitest";
 import type { RunResult } from "../../src/engine/harness/run/run.ts";
-import { raftSuite } from "../../src/raft/suites/raft/suite.ts";
+import { raftSuite } from "../../src/raft-suites/raft/suite.ts";
 import { bugNamed, loadCatalogue, patchedBug } from "../../src/runner/bugs/catalogue.ts";
 import { mismatchOf } from "../../src/runner/loader/corpus.ts";
 import { loadScenario } from "../../src/runner/loader/scenarios.ts";
@@ -18,7 +18,7 @@ describe("with a seeded bug", () => {
   // Beside the suite one that leaves out the rules, and sees only what comes of breaking them.
   writeFileSync(
     module,
-    `import { raftSuite } from ${JSON.stringify(new URL("../../src/raft/suites/raft/suite.ts", import.meta.url).href)};
+    `import { raftSuite } from ${JSON.stringify(new URL("../../src/raft-suites/raft/suite.ts", import.meta.url).href)};
      const outcomes = ["raft/leader-completeness", "raft/linearizable-reads"];
      const properties = raftSuite.properties.filter(({ id }) => outcomes.includes(id) || id.includes("/sometimes/"));
      export const SUITES = [raftSuite, { ...raftSuite, name: "outcomes", properties }];`,

@@ -1,6 +1,6 @@
 import { fileURLToPath } from "node:url";
 import { expect, test } from "vitest";
-import { raftSuite } from "../../src/raft/suites/raft/suite.ts";
+import { raftSuite } from "../../src/raft-suites/raft/suite.ts";
 import { longTest } from "../../test/long-cases.ts";
 import { describeScenarios } from "../../test/scenarios.ts";
 

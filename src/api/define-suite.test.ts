@@ -5,7 +5,7 @@ import { runScenario } from "../engine/harness/run/run.ts";
 import { shrink } from "../engine/harness/shrinking/shrink.ts";
 import { fc } from "../engine/harness/suite/fast-check.ts";
 import type { AnySuite } from "../engine/harness/suite/suite.ts";
-import { raftSuite } from "../raft/suites/raft/suite.ts";
+import { raftSuite } from "../raft-suites/raft/suite.ts";
 import { type CustomSuite, completeSuite, defineSuite } from "./define-suite.ts";
 import { always } from "./properties.ts";
 

@@ -13,5 +13,5 @@ export type {
   RaftTypes,
 } from "../../models/raft/types.ts";
 export { type RaftProperty, raftProperties } from "../../properties/raft/index.ts";
-export type { RaftScenario } from "../raft/suites/raft/scenario.ts";
-export { raftSuite } from "../raft/suites/raft/suite.ts";
+export type { RaftScenario } from "../raft-suites/raft/scenario.ts";
+export { raftSuite } from "../raft-suites/raft/suite.ts";

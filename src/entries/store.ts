@@ -13,5 +13,5 @@ export type {
   StoreResponse,
 } from "../../models/store/types.ts";
 export { type StoreProperty, storeProperties } from "../../properties/store/index.ts";
-export type { StoreScenario } from "../raft/suites/store/scenario.ts";
-export { storeSuite } from "../raft/suites/store/suite.ts";
+export type { StoreScenario } from "../raft-suites/store/scenario.ts";
+export { storeSuite } from "../raft-suites/store/suite.ts";

@@ -20,5 +20,5 @@ export type { TraceEntry } from "../engine/simulator/trace.ts";
 export { controlPlaneSuite } from "../kubernetes/suites/control-plane/suite.ts";
 export { networkSuite } from "../kubernetes/suites/network/suite.ts";
 export { schedulerSuite } from "../kubernetes/suites/scheduler/suite.ts";
-export { raftSuite } from "../raft/suites/raft/suite.ts";
-export { storeSuite } from "../raft/suites/store/suite.ts";
+export { raftSuite } from "../raft-suites/raft/suite.ts";
+export { storeSuite } from "../raft-suites/store/suite.ts";

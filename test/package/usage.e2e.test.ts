@@ -92,7 +92,7 @@ test("a seeded bug is planted in the compiled models", () => {
 });
 
 test("a seeded bug can edit a file of `src`, in a run and in its page", () => {
-  const [file, find] = ["src/raft/suites/raft/suite.ts", "export const raftSuite"];
+  const [file, find] = ["src/raft-suites/raft/suite.ts", "export const raftSuite"];
   const edits = [{ file, find, replace: `console.log("The edit applies.");\n${find}` }];
   const about = { id: "U01", title: "It prints", suite: "raft", source: "a test", faults: "none" };
   project.write("scenarios/bugs/U01.yaml", JSON.stringify({ ...about, violates: ["raft/election-safety"], edits }));

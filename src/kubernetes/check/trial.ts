@@ -1,7 +1,7 @@
 import type { RequestId } from "../../../models/kernel/index.ts";
 import type { KubectlResponse } from "../../../models/kubectl/index.ts";
 import type { KubeObject, Node, Pod } from "../../../models/machinery/kinds/index.ts";
-import { msToUs } from "../../raft/etcd/raft-config.ts";
+import { msToUs } from "../../raft-suites/members/raft-config.ts";
 import type { Cluster, InjectedFault } from "../cluster/driver/cluster.ts";
 import type { KubectlCommand } from "../cluster/system/requests.ts";
 

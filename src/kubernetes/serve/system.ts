@@ -3,7 +3,7 @@ import type { ClusterTypes } from "../../../models/cluster/types.ts";
 import type { Machine, MachineTypes } from "../../../models/kernel/index.ts";
 import { runtime } from "../../../models/runtime/index.ts";
 import type { System } from "../../engine/simulator/system.ts";
-import { hashPair } from "../../raft/etcd/raft-members.ts";
+import { hashPair } from "../../raft-suites/members/raft-members.ts";
 import { withApiFaults } from "../cluster/api-faults/machine.ts";
 import { rulesWithCel } from "../cluster/http/admission-rules.ts";
 import type { ClusterSpec } from "../cluster/scenario/schema.ts";

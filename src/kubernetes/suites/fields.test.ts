@@ -1,8 +1,8 @@
 import { describe, expect, test } from "vitest";
 import { sampleArbitrary } from "../../engine/harness/suite/fast-check.ts";
 import type { AnySuite } from "../../engine/harness/suite/suite.ts";
-import { raftSuite } from "../../raft/suites/raft/suite.ts";
-import { storeSuite } from "../../raft/suites/store/suite.ts";
+import { raftSuite } from "../../raft-suites/raft/suite.ts";
+import { storeSuite } from "../../raft-suites/store/suite.ts";
 import { controlPlaneSuite } from "./control-plane/suite.ts";
 
 /** The field names that a change at a path must report. The path begins with the kind of the state, if it has one. */

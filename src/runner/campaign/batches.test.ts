@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { type FoundViolation, joinBatches } from "../../engine/harness/campaign/campaign.ts";
-import { raftSuite } from "../../raft/suites/raft/suite.ts";
+import { raftSuite } from "../../raft-suites/raft/suite.ts";
 import { runCampaign } from "./batches.ts";
 
 const plan = { suite: "raft", profile: raftSuite.profiles.smoke!, seed: 1, runs: 5, shard: { index: 0, of: 1 } };

@@ -6,8 +6,8 @@ import { moduleOf, PROJECT_ROOT } from "./project.ts";
 
 /** The source file and the exported name of each built-in suite, in the order in which the suites run. */
 const BUILT_IN: ReadonlyMap<string, readonly [source: string, exported: string]> = new Map([
-  ["raft", ["src/raft/suites/raft/suite.ts", "raftSuite"]],
-  ["store", ["src/raft/suites/store/suite.ts", "storeSuite"]],
+  ["raft", ["src/raft-suites/raft/suite.ts", "raftSuite"]],
+  ["store", ["src/raft-suites/store/suite.ts", "storeSuite"]],
   ["control-plane", ["src/kubernetes/suites/control-plane/suite.ts", "controlPlaneSuite"]],
   ["scheduler", ["src/kubernetes/suites/scheduler/suite.ts", "schedulerSuite"]],
   ["network", ["src/kubernetes/suites/network/suite.ts", "networkSuite"]],
@@ -18,7 +18,7 @@ const BUILT_IN: ReadonlyMap<string, readonly [source: string, exported: string]>
  * ids of some fixes. That function returns the reason if it cannot build them.
  */
 export const REAL_SUITES = new Map([
-  ["store", { source: "src/etcd/index.ts", exported: "loadStore", canCompare: false }],
+  ["store", { source: "src/real-etcd/index.ts", exported: "loadStore", canCompare: false }],
   ["control-plane", { source: "src/kubernetes/real/index.ts", exported: "loadControllers", canCompare: true }],
   ["scheduler", { source: "src/kubernetes/real/index.ts", exported: "loadScheduler", canCompare: false }],
 ]);
@@ -27,7 +27,7 @@ export const REAL_SUITES = new Map([
  * The modules that add tabs to a run's HTML page if the simulated system names none of its own. The default is the Raft
  * tab, because any suite may run the model of Raft.
  */
-export const DEFAULT_TABS: readonly string[] = ["src/raft/page/tab.tsx"];
+export const DEFAULT_TABS: readonly string[] = ["src/raft-suites/page/tab.tsx"];
 
 /** The module whose `completeSuite` adds the defaults to the `SUITES` of a user's module. */
 export const SUITE_DEFAULTS = "src/api/define-suite.ts";

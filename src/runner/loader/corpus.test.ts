@@ -2,7 +2,7 @@ import process from "node:process";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { runScenario } from "../../engine/harness/run/run.ts";
 import { registerSimulation, takeSimulations } from "../../engine/harness/suite/registry.ts";
-import { raftSuite } from "../../raft/suites/raft/suite.ts";
+import { raftSuite } from "../../raft-suites/raft/suite.ts";
 import { mismatchOf, namedScenarioFiles } from "./corpus.ts";
 import { validateScenario } from "./scenarios.ts";
 

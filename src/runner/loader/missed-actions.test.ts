@@ -4,7 +4,7 @@ import { Reports } from "../../../test/cli.ts";
 import { scenarioOf } from "../../engine/harness/campaign/campaign.ts";
 import { runScenario } from "../../engine/harness/run/run.ts";
 import type { AnySuite } from "../../engine/harness/suite/suite.ts";
-import { raftSuite } from "../../raft/suites/raft/suite.ts";
+import { raftSuite } from "../../raft-suites/raft/suite.ts";
 import { withMissedActions } from "./missed-actions.ts";
 import { loadScenario, unknownRules } from "./scenarios.ts";
 

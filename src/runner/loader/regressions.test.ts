@@ -3,7 +3,7 @@ import { dirname, relative, resolve } from "node:path";
 import process from "node:process";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { COUNTER, Reports } from "../../../test/cli.ts";
-import { raftSuite } from "../../raft/suites/raft/suite.ts";
+import { raftSuite } from "../../raft-suites/raft/suite.ts";
 import { findScenarios, rootForSaving } from "./regressions.ts";
 import { modulesNamedIn } from "./scenarios.ts";
 

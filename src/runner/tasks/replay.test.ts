@@ -8,8 +8,8 @@ import { takeSimulations } from "../../engine/harness/suite/registry.ts";
 import { decode } from "../../engine/harness/suite/schema.ts";
 import type { AnySuite } from "../../engine/harness/suite/suite.ts";
 import { always, simulate } from "../../entries/api.ts";
-import { raftSuite } from "../../raft/suites/raft/suite.ts";
-import type { RaftSuiteTypes } from "../../raft/suites/raft/system.ts";
+import { raftSuite } from "../../raft-suites/raft/suite.ts";
+import type { RaftSuiteTypes } from "../../raft-suites/raft/system.ts";
 import { replayScenario } from "./replay.ts";
 
 const directory = mkdtempSync(join(tmpdir(), "seatrial-replay-"));

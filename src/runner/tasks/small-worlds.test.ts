@@ -8,7 +8,7 @@ import type { AnySuite } from "../../engine/harness/suite/suite.ts";
 import { reasonsWith } from "../../engine/reporters/sample.ts";
 import { runBatch } from "../../engine/searches/batch.ts";
 import { worldsOfRun } from "../../engine/searches/small-worlds.ts";
-import { raftSuite } from "../../raft/suites/raft/suite.ts";
+import { raftSuite } from "../../raft-suites/raft/suite.ts";
 import { planVerification } from "../verify.ts";
 import { type PatchedFinding, ViolationAttributor } from "./attribution.ts";
 import { performBatch } from "./batch.ts";

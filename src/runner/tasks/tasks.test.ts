@@ -4,7 +4,7 @@ import { longTest } from "../../../test/long-cases.ts";
 import { scenarioOf } from "../../engine/harness/campaign/campaign.ts";
 import { runScenario } from "../../engine/harness/run/run.ts";
 import type { AnySuite } from "../../engine/harness/suite/suite.ts";
-import { raftSuite } from "../../raft/suites/raft/suite.ts";
+import { raftSuite } from "../../raft-suites/raft/suite.ts";
 import { type PatchedBug, type PatchedFinding, ViolationAttributor } from "./attribution.ts";
 import { performTask } from "./tasks.ts";
 

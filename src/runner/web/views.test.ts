@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import { appendEntry, compactTo, EMPTY_LOG } from "../../../models/raft/log.ts";
 import type { RaftState } from "../../../models/raft/types.ts";
 import { redactingReplacer } from "../../kubernetes/cluster/scenario/secrets.ts";
-import { entryText, firstConflict, indexesToShow, type Member } from "../../raft/page/members.ts";
+import { entryText, firstConflict, indexesToShow, type Member } from "../../raft-suites/page/members.ts";
 import { definitionAround, locateProperty } from "./code/sources.ts";
 import { matchingRowIndexes, NO_FILTER, objectNamesIn } from "./filter.ts";
 import { fragmentOf, parseFragment } from "./link.ts";

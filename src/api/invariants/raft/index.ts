@@ -12,7 +12,7 @@ import { stateMachineSafetyOfEntries } from "../../../../properties/raft/state-m
 import type { Property } from "../../../engine/checkers/property.ts";
 import { ConditionError } from "../../../engine/harness/run/condition-error.ts";
 import type { System } from "../../../engine/simulator/system.ts";
-import { type RaftMember, resolveRole } from "../../../raft/etcd/raft-members.ts";
+import { type RaftMember, resolveRole } from "../../../raft-suites/members/raft-members.ts";
 import { runningProcesses } from "../../properties.ts";
 import { fromModel, type MemberProperty } from "./cluster.ts";
 import { leaderIsFollowed, logsConverge } from "./liveness.ts";

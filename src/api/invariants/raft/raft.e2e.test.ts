@@ -6,7 +6,7 @@ import { runScenario } from "../../../engine/harness/run/run.ts";
 import { sampleArbitrary } from "../../../engine/harness/suite/fast-check.ts";
 import { decode } from "../../../engine/harness/suite/schema.ts";
 import { type RaftStatus, type RunningProcess, type Simulation, simulate } from "../../../index.ts";
-import { raftSuite } from "../../../raft/suites/raft/suite.ts";
+import { raftSuite } from "../../../raft-suites/raft/suite.ts";
 import { campaign } from "../testdata/campaign.ts";
 import { type Bug, type SmallRaft, smallRaft } from "../testdata/small-raft.ts";
 import { raftInvariants } from "./index.ts";

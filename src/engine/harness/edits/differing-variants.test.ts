@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { Machine, MachineTypes, Step } from "../../../../models/kernel/index.ts";
-import { raftSuite } from "../../../raft/suites/raft/suite.ts";
+import { raftSuite } from "../../../raft-suites/raft/suite.ts";
 import { scenarioOf } from "../campaign/campaign.ts";
 import type { AnySuite } from "../suite/suite.ts";
 import { differingVariants } from "./differing-variants.ts";

@@ -6,7 +6,7 @@ import { decode, renderPath } from "../../../engine/harness/suite/schema.ts";
 import { FAULT_KINDS, type Fault } from "../../../engine/simulator/faults.ts";
 import type { Observer, System } from "../../../engine/simulator/system.ts";
 import { World } from "../../../engine/simulator/world.ts";
-import { msToUs } from "../../../raft/etcd/raft-config.ts";
+import { msToUs } from "../../../raft-suites/members/raft-config.ts";
 import { OperationSchema } from "../scenario/operations.ts";
 import type { ClusterScenario } from "../scenario/scenario.ts";
 import { currentObjects } from "../system/objects.ts";

@@ -13,8 +13,8 @@ import {
 } from "../../../engine/narration/narrator.ts";
 import { joinNames } from "../../../engine/narration/text.ts";
 import type { TraceEntry } from "../../../engine/simulator/trace.ts";
-import { describeRaftMessage, narrateRaftStep } from "../../../raft/etcd/raft-narration.ts";
-import { isRaftMessage, raftInputOf, weightedForCluster } from "../../../raft/etcd/store-narration.ts";
+import { describeRaftMessage, narrateRaftStep } from "../../../raft-suites/members/raft-narration.ts";
+import { isRaftMessage, raftInputOf, weightedForCluster } from "../../../raft-suites/members/store-narration.ts";
 import { commandText, narrateComponentStep } from "./components.ts";
 import { aliasesOfKey, delayText, objectLabel, relatedNames } from "./objects.ts";
 import { subjectsOf } from "./subjects.ts";

@@ -10,7 +10,7 @@ import { storedObject } from "../../../../properties/cluster/stored-objects.ts";
 import { COMMANDS } from "../../../../properties/store/commands.ts";
 import { type NarratedLine, WEIGHT } from "../../../engine/narration/narrator.ts";
 import { joinNames } from "../../../engine/narration/text.ts";
-import { requestText } from "../../../raft/etcd/store-narration.ts";
+import { requestText } from "../../../raft-suites/members/store-narration.ts";
 import { delayText, describeNewObject, describeObjectChanges, objectLabel, relatedNames } from "./objects.ts";
 
 /** A write that an API server has sent to the store. */

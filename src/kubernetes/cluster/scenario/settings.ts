@@ -11,7 +11,7 @@ import { RUNTIME_DEFAULTS } from "../../../../models/runtime/index.ts";
 import { SCHEDULER_DEFAULTS } from "../../../../models/scheduler/index.ts";
 import { decode, integer, numberIn, withDefault } from "../../../engine/harness/suite/schema.ts";
 import { optional } from "../../../engine/simulator/schema.ts";
-import { msToUs, raftConfigFields } from "../../../raft/etcd/raft-config.ts";
+import { msToUs, raftConfigFields } from "../../../raft-suites/members/raft-config.ts";
 
 type DurationFields<Name extends string> = {
   readonly [N in Name as N extends `${infer Stem}Us` ? `${Stem}Ms` : never]: ReturnType<typeof duration>;

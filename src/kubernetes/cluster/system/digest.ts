@@ -8,11 +8,11 @@ import type { CriMessage } from "../../../../models/runtime/types.ts";
 import type { StoreMessage } from "../../../../models/store/types.ts";
 import { hashText } from "../../../engine/simulator/hash.ts";
 import { NameTable } from "../../../engine/simulator/name-table.ts";
-import { hashPair } from "../../../raft/etcd/raft-members.ts";
+import { hashPair } from "../../../raft-suites/members/raft-members.ts";
 import {
   digestMessage as digestStoreMessage,
   digestState as digestStoreState,
-} from "../../../raft/etcd/store-digest.ts";
+} from "../../../raft-suites/members/store-digest.ts";
 
 type Message = ClusterTypes["message"];
 type State = ClusterTypes["state"];

@@ -1,6 +1,6 @@
 import type { ClusterTypes } from "../../../../models/cluster/types.ts";
 import type { ProcessView } from "../../../engine/simulator/system.ts";
-import { quorumExemption } from "../../../raft/etcd/raft-members.ts";
+import { quorumExemption } from "../../../raft-suites/members/raft-members.ts";
 import { membersOf } from "./roles.ts";
 
 type View = ProcessView<ClusterTypes>;

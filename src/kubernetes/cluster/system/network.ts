@@ -1,7 +1,7 @@
 import type { ClusterTypes } from "../../../../models/cluster/types.ts";
 import type { TrafficPlan } from "../../../../models/network/index.ts";
 import type { System } from "../../../engine/simulator/system.ts";
-import { msToUs } from "../../../raft/etcd/raft-config.ts";
+import { msToUs } from "../../../raft-suites/members/raft-config.ts";
 import { type NetworkScenario, type TrafficPlanSpec, withoutNodeNetwork } from "../scenario/network.ts";
 import { inMicros } from "../scenario/settings.ts";
 import { withControllersOfWorkload } from "./optional-controllers.ts";

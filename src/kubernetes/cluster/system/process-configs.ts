@@ -13,7 +13,7 @@ import type { Configuration } from "../../../../models/raft/index.ts";
 import { type Behaviour, RUNTIME_DEFAULTS, type RuntimeConfig } from "../../../../models/runtime/index.ts";
 import { SCHEDULER_DEFAULTS, type SchedulerConfig } from "../../../../models/scheduler/index.ts";
 import type { MemberConfig } from "../../../../models/store/types.ts";
-import { msToUs, raftConfigOf } from "../../../raft/etcd/raft-config.ts";
+import { msToUs, raftConfigOf } from "../../../raft-suites/members/raft-config.ts";
 import type { ClusterSpec, ImageSpec } from "../scenario/schema.ts";
 import { inMicros } from "../scenario/settings.ts";
 import { controllerSettingsFor } from "./optional-controllers.ts";

@@ -5,7 +5,7 @@ import type { ApiRequest, ApiWatchRequest } from "../../../../models/machinery/a
 import type { DeleteOptions, Json, KubeObject, Taint } from "../../../../models/machinery/kinds/index.ts";
 import { requestId } from "../../../engine/harness/run/run.ts";
 import type { World } from "../../../engine/simulator/world.ts";
-import { msToUs } from "../../../raft/etcd/raft-config.ts";
+import { msToUs } from "../../../raft-suites/members/raft-config.ts";
 import type { ClusterOperation, OperationSchema } from "../scenario/operations.ts";
 import type { ManifestSpec } from "../scenario/schema.ts";
 import { resolveLookups } from "./lookups.ts";

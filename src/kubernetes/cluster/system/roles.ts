@@ -3,7 +3,7 @@ import { mapGet } from "../../../../models/kernel/index.ts";
 import type { Pod } from "../../../../models/machinery/kinds/index.ts";
 import type { MemberState } from "../../../../models/store/types.ts";
 import type { ProcessView } from "../../../engine/simulator/system.ts";
-import { type RaftMember, ROLE_NAMES, resolveRole } from "../../../raft/etcd/raft-members.ts";
+import { type RaftMember, ROLE_NAMES, resolveRole } from "../../../raft-suites/members/raft-members.ts";
 
 type View = ProcessView<ClusterTypes>;
 

@@ -9,9 +9,9 @@ import { runtime } from "../../../../models/runtime/index.ts";
 import { scheduler } from "../../../../models/scheduler/index.ts";
 import type { StoreMessage } from "../../../../models/store/types.ts";
 import { fieldBits, type ProcessSpec, type ProcessView, type System } from "../../../engine/simulator/system.ts";
-import { CONNECTION_RESET, storeRefusal } from "../../../raft/etcd/connections.ts";
-import { bypassesDisk } from "../../../raft/etcd/disk-bypass.ts";
-import { quorumLost } from "../../../raft/etcd/raft-members.ts";
+import { CONNECTION_RESET, storeRefusal } from "../../../raft-suites/members/connections.ts";
+import { bypassesDisk } from "../../../raft-suites/members/disk-bypass.ts";
+import { quorumLost } from "../../../raft-suites/members/raft-members.ts";
 import { CLUSTER_SECRETS } from "../scenario/scenario-secrets.ts";
 import type { ClusterSpec, SystemSchema } from "../scenario/schema.ts";
 import { redactingReplacer } from "../scenario/secrets.ts";
@@ -259,4 +259,4 @@ function informersChanged(before: Client, after: Client): number {
 export const CLUSTER_TAB = "src/kubernetes/page/tab.tsx";
 
 /** The tabs on the page of a run with a cluster: its objects, and the Raft members of its store. */
-export const CLUSTER_TABS: readonly string[] = [CLUSTER_TAB, "src/raft/page/tab.tsx"];
+export const CLUSTER_TABS: readonly string[] = [CLUSTER_TAB, "src/raft-suites/page/tab.tsx"];

@@ -1,7 +1,7 @@
 import { STORED_RESOURCES } from "../../../../models/machinery/resources.ts";
 import { expectedAt } from "../../../engine/harness/suite/schema.ts";
-import { NameValidator, type ScenarioError } from "../../../raft/etcd/name-checks.ts";
-import { raftConfigError } from "../../../raft/etcd/raft-config.ts";
+import { NameValidator, type ScenarioError } from "../../../raft-suites/members/name-checks.ts";
+import { raftConfigError } from "../../../raft-suites/members/raft-config.ts";
 import type { ClusterOperation } from "../scenario/operations.ts";
 import type { ClusterScenario } from "../scenario/scenario.ts";
 import type { ClusterSpec, ManifestSpec } from "../scenario/schema.ts";

@@ -5,7 +5,7 @@ import { timeOf } from "../../../../models/machinery/time.ts";
 import { type Arbitrary, fc } from "../../../engine/harness/suite/fast-check.ts";
 import type { Fault } from "../../../engine/simulator/faults.ts";
 import type { System } from "../../../engine/simulator/system.ts";
-import type { ScenarioError } from "../../../raft/etcd/name-checks.ts";
+import type { ScenarioError } from "../../../raft-suites/members/name-checks.ts";
 import type { NetworkSystem } from "../../cluster/scenario/network.ts";
 import type { ClusterOperation } from "../../cluster/scenario/operations.ts";
 import type { ClusterScenario } from "../../cluster/scenario/scenario.ts";

@@ -1,7 +1,7 @@
 /** The faults of the connection between a workload controller and the API server in a component run. */
 import { type Arbitrary, fc } from "../../../engine/harness/suite/fast-check.ts";
 import type { Fault } from "../../../engine/simulator/faults.ts";
-import type { ScenarioError } from "../../../raft/etcd/name-checks.ts";
+import type { ScenarioError } from "../../../raft-suites/members/name-checks.ts";
 import type { ClusterScenario } from "../../cluster/scenario/scenario.ts";
 import { API_WRITE } from "../../cluster/system/digest.ts";
 import { LAST_CHANGE_MS } from "./changes.ts";

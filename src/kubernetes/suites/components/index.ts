@@ -5,7 +5,7 @@ import { fc } from "../../../engine/harness/suite/fast-check.ts";
 import { described, expectedAt } from "../../../engine/harness/suite/schema.ts";
 import type { ComponentRuns } from "../../../engine/harness/suite/search-hooks.ts";
 import type { Profile } from "../../../engine/harness/suite/suite.ts";
-import type { ScenarioError } from "../../../raft/etcd/name-checks.ts";
+import type { ScenarioError } from "../../../raft-suites/members/name-checks.ts";
 import { refusalOf } from "../../cluster/manifests/index.ts";
 import type { ClusterOperation } from "../../cluster/scenario/operations.ts";
 import { type ClusterScenario, scenarioWith } from "../../cluster/scenario/scenario.ts";

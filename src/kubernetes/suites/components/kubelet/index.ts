@@ -1,6 +1,6 @@
 /** The component `kubelet`: one kubelet with its runtime, kubectl and the storing API. */
 import { nodeProperties } from "../../../../../properties/node/index.ts";
-import type { ScenarioError } from "../../../../raft/etcd/name-checks.ts";
+import type { ScenarioError } from "../../../../raft-suites/members/name-checks.ts";
 import type { ClusterScenario } from "../../../cluster/scenario/scenario.ts";
 import { asKubeObject } from "../../../cluster/system/requests.ts";
 import type { Component } from "../component.ts";

@@ -1,0 +1,166 @@
+import { chaosDuration, clockDriftMax, inTimeOrder, raftConfig, weighted } from "../../engine/generators/arbitrary.ts";
+import {
+  CLOCK_RATES,
+  CLOCK_RATES_OF_LEASES,
+  COMMON_FAULTS,
+  type FaultContext,
+  RAFT_POINTS,
+} from "../../engine/generators/fault-arbitrary.ts";
+import { type Arbitrary, fc } from "../../engine/harness/suite/fast-check.ts";
+import type { Profile } from "../../engine/harness/suite/suite.ts";
+import type { Fault } from "../../engine/simulator/faults.ts";
+import { operationTime, paced, type RaftSwarm, scenarioOnRaft, sometimesAt } from "../shared/raft-scenario.ts";
+import { raftEpisodeArbitrary } from "./episodes.ts";
+import { memberIdsOf, type RaftOperation, type RaftScenario, type RaftSystemSpec } from "./scenario.ts";
+
+const OPERATION_KINDS = ["read", "changeMembership", "leaveJoint", "transferLeadership"] as const;
+
+/**
+ * The kinds of fault in the Raft suite. Connection faults are omitted, because members send datagrams, which are never
+ * refused. Faults that need unsynced writes in two files are omitted, because members wait for each fsync.
+ */
+export const RAFT_FAULTS: readonly Fault["kind"][] = [...COMMON_FAULTS, "partial", "hungDisk"];
+
+/** The subset of features that one run uses (swarm testing), so that runs differ in kind and not only in detail. */
+interface Swarm extends RaftSwarm<RaftSystemSpec> {
+  readonly operations: readonly (typeof OPERATION_KINDS)[number][];
+}
+
+/** Random scenarios for a Raft cluster. The weights make sure that leaders are elected, deposed and replaced. */
+export function raftScenario(profile: Profile): Arbitrary<RaftScenario> {
+  return swarm(profile).chain((drawn) => scenarioIn(paced(drawn, 2000), profile));
+}
+
+function swarm(profile: Profile): Arbitrary<Swarm> {
+  return fc.noBias(
+    fc.record({
+      faults: fc.subarray([...RAFT_FAULTS], { minLength: 0 }),
+      operations: fc.subarray([...OPERATION_KINDS], { minLength: 0 }),
+      chaosMs: chaosDuration(2000, profile),
+      system: systemSpec,
+      driftMax: clockDriftMax,
+    }),
+  );
+}
+
+const systemSpec: Arbitrary<RaftSystemSpec> = fc
+  .record({
+    voters: weighted([2, 1], [9, 3], [5, 5], [1, 7], [1, 2], [1, 4]),
+    learners: weighted([4, 0], [1, 1], [1, 2]),
+    spares: weighted([3, 0], [1, 1], [1, 2]),
+    config: raftConfig,
+    override: weighted<RaftSystemSpec["overrides"][string] | null>(
+      [12, null],
+      [1, { preVote: false }],
+      [1, { preVote: true }],
+      [1, { checkQuorum: false }],
+      [1, { checkQuorum: true }],
+    ),
+  })
+  .map(({ override, ...system }) => {
+    // Leases need every member to ignore votes.
+    const isUnsafe = system.config.readMode === "lease" && override?.checkQuorum === false;
+    return { ...system, overrides: override === null || isUnsafe ? {} : { m1: override } };
+  });
+
+/**
+ * The names of the observations (notes) that a Raft member emits in the middle of a transition, such as an election.
+ * Some generated requests wait for one of these notes, so that they arrive at such a moment.
+ */
+const MOMENTS = [
+  "election/started",
+  "election/won",
+  "election/leader-stepped-down",
+  "append/conflict-truncated",
+  "snapshot/sent",
+  "snapshot/installed",
+  "configuration/joint-entered",
+  "configuration/simple-applied",
+  "configuration/auto-left",
+  "transfer/started",
+  "transfer/timeout-now-sent",
+  "read/round-started",
+];
+
+function scenarioIn(drawn: Swarm, profile: Profile): Arbitrary<RaftScenario> {
+  const { system, chaosMs, operations } = drawn;
+  const members = memberIdsOf(system);
+  const voters = members.slice(0, system.voters);
+  const enabled = {
+    reads: operations.includes("read"),
+    changes: operations.includes("changeMembership"),
+    transfers: operations.includes("transferLeadership"),
+  };
+  const episode = raftEpisodeArbitrary(
+    { members, voters, chaosMs, electionTimeoutMs: system.config.electionTimeoutMs },
+    enabled,
+  );
+  const generators = {
+    voters,
+    operation: sometimesAt(MOMENTS, operation(drawn, members)),
+    episode,
+    faultContext: faultContext(drawn, members),
+  };
+  return scenarioOnRaft("raft", drawn, generators, profile).map((scenario) => ({
+    ...scenario,
+    workload: inTimeOrder(scenario.workload, chaosMs).map((op, i) =>
+      op.kind === "propose" ? { ...op, command: `c${i}` } : op,
+    ),
+  }));
+}
+
+function operation({ operations, chaosMs, system }: Swarm, members: readonly string[]): Arbitrary<RaftOperation> {
+  const member = fc.constantFrom(...members);
+  // Most requests go to the leader.
+  const to = fc.oneof({ weight: 4, arbitrary: fc.constant("leader") }, { weight: 1, arbitrary: member });
+  const common = { atMs: operationTime(chaosMs, system.config.electionTimeoutMs), to };
+  const change = fc.record({
+    kind: fc.constantFrom("addVoter", "addLearner", "promoteLearner", "demoteVoter", "removeMember"),
+    member,
+  });
+  const kinds: Record<(typeof OPERATION_KINDS)[number], Arbitrary<RaftOperation>> = {
+    read: fc.record({
+      kind: fc.constant("read"),
+      atMs: common.atMs,
+      to: fc.oneof({ weight: 1, arbitrary: to }, { weight: 1, arbitrary: member }),
+    }),
+    changeMembership: fc.record({
+      kind: fc.constant("changeMembership"),
+      ...common,
+      changes: fc.oneof(
+        { weight: 3, arbitrary: fc.array(change, { minLength: 1, maxLength: 1 }) },
+        { weight: 1, arbitrary: fc.array(change, { minLength: 2, maxLength: 3 }) },
+      ),
+      joint: fc.boolean(),
+    }),
+    leaveJoint: fc.record({ kind: fc.constant("leaveJoint"), ...common }),
+    transferLeadership: fc.record({ kind: fc.constant("transferLeadership"), ...common, target: member }),
+  };
+  const propose = fc.record({
+    kind: fc.constant("propose"),
+    ...common,
+    command: fc.constant("c"),
+    count: weighted([3, 1], [1, 3], [1, 20]),
+  });
+  return fc.oneof(
+    { weight: 3, arbitrary: propose },
+    ...operations.map((kind) => ({ weight: 1, arbitrary: kinds[kind] })),
+  );
+}
+
+function faultContext({ system, chaosMs }: Swarm, members: readonly string[]): FaultContext {
+  const { electionTimeoutMs, readMode } = system.config;
+  const target = fc.oneof(
+    { weight: 1, arbitrary: fc.constant("leader") },
+    { weight: 2, arbitrary: fc.constantFrom(...members) },
+  );
+  return {
+    chaosMs,
+    electionTimeoutMs,
+    processes: members,
+    target,
+    diskTarget: target,
+    points: [...RAFT_POINTS, { effect: "reply", detail: "committed" }],
+    clockRates: readMode === "lease" ? CLOCK_RATES_OF_LEASES : CLOCK_RATES,
+  };
+}
