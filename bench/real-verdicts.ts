@@ -36,22 +36,24 @@ async function sideOf(real: readonly RealComponents[]) {
 
 /** Prints each run that has a violation on either side. */
 export async function realVerdicts(): Promise<readonly Omit<Figure, "ratio">[]> {
-  const [seed, runs] = [
-    Number(process.env["SEATRIAL_BENCH_SEED"] ?? 1),
-    Number(process.env["SEATRIAL_BENCH_RUNS"] ?? 500),
-  ];
-  const [models, real] = [await sideOf([]), await sideOf([{ suite: SUITE }])];
+  const seed = Number(process.env["SEATRIAL_BENCH_SEED"] ?? 1);
+  const runs = Number(process.env["SEATRIAL_BENCH_RUNS"] ?? 500);
+  const models = await sideOf([]);
+  const real = await sideOf([{ suite: SUITE }]);
   tuneV8For(real.suite);
-  let [same, alike] = [0, 0];
+  let same = 0;
+  let alike = 0;
   for (let run = 0; run < runs; run++) {
     const scenario = scenarioOf(models.suite, { seed, profile: models.suite.profiles["quick"]! }, run);
-    const [one, two] = [await models.run(scenario), await real.run(scenario)];
+    const one = await models.run(scenario);
+    const two = await real.run(scenario);
     if (one.verdict === two.verdict) same++;
     if (one.property === two.property) alike++;
     if (one.text !== "holds" || two.text !== "holds") console.error(`run ${run}: real ${two.text}; models ${one.text}`);
   }
   const shareOf = (count: number, what: string) => ({
-    ...{ value: (100 * count) / runs, unit: "%" },
+    value: (100 * count) / runs,
+    unit: "%",
     note: `${count} of ${runs} generated runs of seed ${seed} ${what}`,
   });
   return [

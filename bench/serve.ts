@@ -91,7 +91,8 @@ export class ServedProcess {
 
   /** Makes so many requests, several at a time. */
   async times(count: number, ask: (index: number) => Promise<unknown>): Promise<Taken> {
-    const [from, processor] = [performance.now(), this.#processorSeconds()];
+    const from = performance.now();
+    const processor = this.#processorSeconds();
     let next = 0;
     const client = async () => {
       while (next < count) await ask(next++);

@@ -15,7 +15,8 @@ const [suite] = await suitesIn(fileURLToPath(new URL("./verify-simulation.mjs", 
 if (suite?.exploration === undefined) throw new Error("the simulation cannot be explored");
 const verification = planSearches(suite.exploration, suite.bounds ?? [], 2 ** 30);
 const plan = { profile: suite.profiles["quick"], seed: 1 };
-const [started, resident] = [performance.now(), process.memoryUsage.rss()];
+const started = performance.now();
+const resident = process.memoryUsage.rss();
 const { search } = runSearch(suite, verification, 0, scenarioOf(suite, plan, 0), () => true);
 const seconds = (performance.now() - started) / 1000;
 if (search.end !== "complete") throw new Error(`the search has ended early: ${search.end}`);

@@ -40,7 +40,8 @@ export function besideStateright(): readonly Omit<Figure, "ratio">[] {
         },
       ];
   }
-  const [twoPhase, paxos] = [compare(TWO_PHASE, root), compare(PAXOS, root)];
+  const twoPhase = compare(TWO_PHASE, root);
+  const paxos = compare(PAXOS, root);
   // The difference to a smaller search leaves out the memory of compiled code and of the young generation.
   const smaller = search(TWO_PHASE.example, TWO_PHASE.count - 1);
   const bytes = (twoPhase.bytes - smaller.bytes) / (TWO_PHASE.states - smaller.states);

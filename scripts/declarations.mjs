@@ -37,7 +37,8 @@ export function reduceDeclarations(top) {
   const entries = files.filter((file) => Object.values(exports).some(({ types }) => types === `./dist/${file}`));
   const released = files.filter((file) => file.startsWith("compat/"));
   const withPeers = released.filter((file) => [...withImports([file])].some((name) => name in peerDependencies));
-  const [kept, needed] = [withImports([...entries, ...withPeers]), withImports(released)];
+  const kept = withImports([...entries, ...withPeers]);
+  const needed = withImports(released);
   const removed = files.filter((file) => !kept.has(file));
   const usingNode = new Set(files.filter((file) => NODE_TYPE.test(read(file).replace(COMMENT, ""))));
   const withNode = new Set(removed.filter((file) => [...withImports([file])].some((name) => usingNode.has(name))));

@@ -154,7 +154,8 @@ function cyclesIn(edges: string[][]) {
 
 /** An import as an edge between two entries of the innermost folder that has both files. Folders end with `/`. */
 function entriesOf({ file, target }: { file: string; target: string }) {
-  const [from, to] = [file.split("/"), target.split("/")];
+  const from = file.split("/");
+  const to = target.split("/");
   const depth = from.findIndex((name, i) => name !== to[i]) + 1;
   return [from, to].map((names) => names.slice(0, depth).join("/") + (depth < names.length ? "/" : ""));
 }

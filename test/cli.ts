@@ -37,7 +37,8 @@ export function seatrial(
 ): Promise<Finished> {
   const { CI: _ci, ...env } = process.env;
   const child = spawn(process.execPath, [PROGRAM, ...args], { cwd: FIXTURES, env: { ...env, NO_COLOR: "1" } });
-  let [stdout, stderr] = ["", ""];
+  let stdout = "";
+  let stderr = "";
   child.stdout.on("data", (data: Buffer) => {
     stdout += data.toString();
     onOutput(child, stdout + stderr);

@@ -67,7 +67,8 @@ function transaction(writes: "w" | "append"): Step {
   return (state, choice, fresh) => ({
     op: "txn",
     value: [choice % 4, choice >> 2].map((part, i) => {
-      const [key, value] = [part < 2 ? "a" : "b", 2 * fresh + i];
+      const key = part < 2 ? "a" : "b";
+      const value = 2 * fresh + i;
       if (part % 2 === 1) return ["r", key, state[key] ?? null];
       state[key] = writes === "w" ? value : [...listIn(state, key), value];
       return [writes, key, value];
@@ -154,7 +155,8 @@ export function histories(system: SystemName): fc.Arbitrary<GeneratedHistory> {
       const call = step(after, choice, repeated || i + 1);
       const takesEffect = type === "ok" || (hasEffect && (type === "info" || isFaulty));
       states.set(key, { now: takesEffect ? after : found, before: now });
-      const [start, end] = [10_000 + 1000 * i - 200 * early - i - 1, 10_000 + 1000 * i + 200 * late + i];
+      const start = 10_000 + 1000 * i - 200 * early - i - 1;
+      const end = 10_000 + 1000 * i + 200 * late + i;
       const value = type === "ok" ? call.value : inputOf(call);
       return { client: i, op: call.op, ...(key !== undefined && { key }), value, type, start, end };
     });

@@ -86,7 +86,9 @@ async function packedTarball(): Promise<string> {
   const given = process.env["SEATRIAL_TEST_PACKAGE"];
   if (given) return given;
   const folder = sharedFolder();
-  const [build, tarball, failure] = [join(folder, "build"), join(folder, "seatrial.tgz"), join(folder, "failure.txt")];
+  const build = join(folder, "build");
+  const tarball = join(folder, "seatrial.tgz");
+  const failure = join(folder, "failure.txt");
   if (claimFolder(build))
     try {
       renameSync(packCopy(build), tarball);

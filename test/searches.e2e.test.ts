@@ -33,9 +33,12 @@ const FINDING = JSON.stringify({
   edits: [{ file: "stock.mjs", find: "items >= 0", replace: "items > 0" }],
 });
 
-const [sound, broken, known] = [new Repository(), new Repository(), new Repository()];
+const sound = new Repository();
+const broken = new Repository();
+const known = new Repository();
 sound.write(SOUND);
-const [soundCommit, brokenCommit] = [broken.commit(SOUND), broken.commit(BROKEN)];
+const soundCommit = broken.commit(SOUND);
+const brokenCommit = broken.commit(BROKEN);
 broken.write({ "stock.mjs": `${BROKEN["stock.mjs"]}export const unrelated = 1;\n` });
 known.write({ ...BROKEN, "scenarios/findings/empty-stock.yaml": FINDING });
 vi.stubEnv("XDG_CACHE_HOME", sound.at("reports"));
@@ -109,7 +112,8 @@ describe.each(SEARCHES)("%s", (search) => {
   });
 
   test("has a hash that the bug changes", async () => {
-    const [before, after] = [await campaign(search, sound, "--self-check"), await campaign(search, broken)];
+    const before = await campaign(search, sound, "--self-check");
+    const after = await campaign(search, broken);
     const changed = after.suite.searches!.filter(({ hash }, i) => hash !== before.suite.searches![i]!.hash);
     expect(changed.map(({ name }) => name)).toEqual([search]);
   });
@@ -202,11 +206,9 @@ describe("a campaign with only one search", () => {
   test("says what it has left out, also after its shards are merged", async () => {
     const of = (name: string, ...more: readonly string[]) =>
       only(broken, "component-runs", "--component", name, ...more);
-    const [whole, one, two] = [
-      await of("idle"),
-      await of("idle", "--shard", "1/2"),
-      await of("idle", "--shard", "2/2"),
-    ];
+    const whole = await of("idle");
+    const one = await of("idle", "--shard", "1/2");
+    const two = await of("idle", "--shard", "2/2");
     const merged: CampaignResult = JSON.parse(
       (await inProcess(["report", one.file, two.file, "--format", "json"], broken.top)).stdout,
     );

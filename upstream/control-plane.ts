@@ -42,7 +42,8 @@ export class ControlPlane {
 
   /** Starts or restarts etcd, and returns its client URL once it is healthy. */
   async startEtcd(more: Readonly<Record<string, string>> = {}): Promise<string> {
-    const [client, peer] = [`http://${LOCAL}:${await freePort()}`, `http://${LOCAL}:${await freePort()}`];
+    const client = `http://${LOCAL}:${await freePort()}`;
+    const peer = `http://${LOCAL}:${await freePort()}`;
     this.run("etcd", {
       "data-dir": join(this.folder, "etcd"),
       "listen-client-urls": client,
@@ -147,7 +148,11 @@ export class ControlPlane {
   /** Makes a request to the API server. */
   ask({ method = "GET", path, headers = {}, body }: Asked): Promise<IncomingMessage> {
     const options = {
-      ...{ host: LOCAL, port: this.#port, ca: readFileSync(this.#certificate), method, path },
+      host: LOCAL,
+      port: this.#port,
+      ca: readFileSync(this.#certificate),
+      method,
+      path,
       headers: { authorization: `Bearer ${this.#token}`, ...headers },
     };
     return new Promise((resolve, reject) => request(options, resolve).on("error", reject).end(body));

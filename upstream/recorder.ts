@@ -110,7 +110,8 @@ class Recorder {
   step(process: string, before: ClusterTypes["state"], after: ClusterTypes["state"], input: Input<ClusterTypes>): void {
     if (!this.#part.hasStarted(after) || !("api" in after) || !("api" in before)) return;
     if ((this.#process === null && input.wall < this.#fromUs) || input.wall > this.#toUs) return;
-    const [old, now] = [before.api as ApiState, after.api as ApiState];
+    const old = before.api as ApiState;
+    const now = after.api as ApiState;
     if (this.#process !== null && this.#process !== process) throw new Error(`${process} leads after ${this.#process}`);
     const begins = this.#process === null || !this.#part.hasStarted(before) || input.wall < this.#endsAt;
     this.#endsAt = input.wall;

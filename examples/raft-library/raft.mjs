@@ -114,7 +114,8 @@ export class Raft {
     this.#timer = setTimeout(() => this.#replicate(), HEARTBEAT_MS);
     for (const peer of this.#options.peers) {
       const prevIndex = this.#nextIndex[peer] - 1;
-      const [prevTerm, entries] = [this.#termAt(prevIndex), this.log.slice(prevIndex)];
+      const prevTerm = this.#termAt(prevIndex);
+      const entries = this.log.slice(prevIndex);
       this.#send(peer, { type: "appendEntries", prevIndex, prevTerm, entries, commitIndex: this.commitIndex });
       this.#nextIndex[peer] = this.log.length + 1;
     }

@@ -33,7 +33,9 @@ const DEFINITION: Loose = {
     scope: "Cluster",
     names: { plural: "boxes", kind: "Box" },
     versions: Object.entries(FIELD).map(([name, field]) => ({
-      ...{ name, served: true, storage: name === "v1" },
+      name,
+      served: true,
+      storage: name === "v1",
       schema: { openAPIV3Schema: { type: "object", properties: { [field]: { type: "integer" } } } },
       selectableFields: [{ jsonPath: `.${field}` }],
     })),

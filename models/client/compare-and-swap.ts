@@ -95,8 +95,10 @@ function move(
   answer: StoreResponse,
 ): void {
   const { from, to, amount } = request;
-  const [source, target] = [firstOf(accounts[0]), firstOf(accounts[1])];
-  const [left, right] = [numberOf(source), numberOf(target)];
+  const source = firstOf(accounts[0]);
+  const target = firstOf(accounts[1]);
+  const left = numberOf(source);
+  const right = numberOf(target);
   if (left === null || right === null) finish(turn, session, "failed", null, null, answer);
   else if (left < amount) {
     turn.note(note.transferNotEnough);

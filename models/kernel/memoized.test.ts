@@ -7,13 +7,16 @@ test("a result is computed once for each object, even if it is null or zero", ()
     computed.push(list);
     return list[0] ?? null;
   });
-  const [zero, equal, empty] = [[0], [0], []];
+  const zero = [0];
+  const equal = [0];
+  const empty: number[] = [];
   expect([zero, empty, zero, empty, equal].map((list) => first(list))).toEqual([0, null, 0, null, 0]);
   expect(computed).toEqual([zero, empty, equal]);
 });
 
 test("a result is computed again after the memos have been emptied", () => {
-  const [copy, list] = [memoized((items: number[]) => [...items]), [1]];
+  const copy = memoized((items: number[]) => [...items]);
+  const list = [1];
   const first = copy(list);
   forgetMemos();
   expect(copy(list)).not.toBe(first);

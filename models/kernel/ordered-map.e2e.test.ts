@@ -62,7 +62,8 @@ function differenceOf<V>(left: OrderedMap<V>, right: OrderedMap<V>): readonly un
 }
 
 function naiveDifference(left: Entries<unknown>, right: Entries<unknown>): readonly unknown[] {
-  const [one, two] = [new Map(left), new Map(right)];
+  const one = new Map(left);
+  const two = new Map(right);
   const all = sorted(new Map([...left, ...right])).map(([key]) => key);
   return all.filter((key) => one.get(key) !== two.get(key)).map((key) => [key, one.get(key), two.get(key)]);
 }
@@ -167,7 +168,8 @@ describe("OrderedMap", () => {
         const list = some.map((parts, i) => [parts.join(""), i] as const);
         const entries = sorted(new Map(list));
         const map = list.reduce((before, [key, value]) => mapSet(before, key, value), emptyOrderedMap<number>());
-        const [from, to] = [low.join(""), high.join("")];
+        const from = low.join("");
+        const to = high.join("");
         for (const one of [map, orderedMapFrom(list)]) {
           expectSound(one);
           expect(mapEntries(one)).toEqual(entries);

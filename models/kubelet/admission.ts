@@ -158,6 +158,7 @@ function amountOf(list: ResourceList, name: string): number {
 
 /** Compares pods by creation time, which is the order in which they are admitted (kubelet.go, HandlePodAdditions). */
 export function byCreation(one: Pod, other: Pod): number {
-  const [a, b] = [one.metadata.creationTimestamp ?? "", other.metadata.creationTimestamp ?? ""];
+  const a = one.metadata.creationTimestamp ?? "";
+  const b = other.metadata.creationTimestamp ?? "";
   return a < b ? -1 : a > b ? 1 : 0;
 }

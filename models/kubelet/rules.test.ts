@@ -78,7 +78,8 @@ describe("getPhase (pkg/kubelet/kubelet_pods_test.go, TestPodPhaseWithRestart*)"
 });
 
 test("a backoff begins at 10 s, doubles up to 300 s, and is forgotten after 600 s", () => {
-  const [first, max] = [10, 300];
+  const first = 10;
+  const max = 300;
   expect(backoffLeft([], "a", 0, 0, max)).toBe(0);
   let backoffs = lengthened([], "a", 0, 0, first, max);
   expect([backoffLeft(backoffs, "a", 1, 1, max), backoffLeft(backoffs, "a", 1, 8, max)]).toEqual([10, 3]);

@@ -5,7 +5,9 @@ export function base64(text: string): string {
   const bytes = [...new TextEncoder().encode(text)];
   let encoded = "";
   for (let at = 0; at < bytes.length; at += 3) {
-    const [one, two, three] = [bytes[at]!, bytes[at + 1], bytes[at + 2]];
+    const one = bytes[at]!;
+    const two = bytes[at + 1];
+    const three = bytes[at + 2];
     const bits = (one << 16) | ((two ?? 0) << 8) | (three ?? 0);
     encoded += DIGITS[bits >> 18]! + DIGITS[(bits >> 12) & 63]!;
     encoded += two === undefined ? "=" : DIGITS[(bits >> 6) & 63]!;

@@ -148,7 +148,8 @@ export function canonicalQuantity(quantity: Quantity, finest = NANO): string {
   const text = String(quantity).trim();
   const { isNegative, digits, binary, exponent: written } = writtenQuantity(text);
   if (written >= finest && isKept(digits, written, binary)) return text;
-  let [mantissa, exponent] = [BigInt(digits) * BigInt(binary), written];
+  let mantissa = BigInt(digits) * BigInt(binary);
+  let exponent = written;
   if (mantissa === 0n) return "0";
   if (exponent < finest) {
     // A larger divisor would give the same result.
@@ -175,7 +176,8 @@ function isKept(digits: string, exponent: number, binary: number): boolean {
 }
 
 function inBinaryUnits(amount: bigint): string {
-  let [rest, unit] = [amount > INT64_MAX ? INT64_MAX : amount, ""];
+  let rest = amount > INT64_MAX ? INT64_MAX : amount;
+  let unit = "";
   for (const name of Object.keys(BINARY)) {
     if (rest % 1024n !== 0n) break;
     [rest, unit] = [rest / 1024n, name];

@@ -66,7 +66,8 @@ export function overlap(nodes: readonly NetworkNode[]): readonly [one: string, o
   // After sorting by the first address, overlapping blocks are neighbours.
   const sorted = blocks.toSorted((one, other) => (one.cidr.base < other.cidr.base ? -1 : 1));
   for (let at = 1; at < sorted.length; at++) {
-    const [one, other] = [sorted[at - 1]!, sorted[at]!];
+    const one = sorted[at - 1]!;
+    const other = sorted[at]!;
     if (one.name !== other.name && cidrsOverlap(one.cidr, other.cidr)) return [one.name, other.name];
   }
   return null;

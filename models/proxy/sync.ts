@@ -46,7 +46,8 @@ function changed(turn: ProxyTurn, service: string): void {
  * which endpoints are preferred (config.NodeTopologyConfig).
  */
 function nodeChanged(turn: ProxyTurn, { type, old, object }: InformerEvent): void {
-  const [before, after] = [old as Node | null, type === "deleted" ? null : (object as Node)];
+  const before = old as Node | null;
+  const after = type === "deleted" ? null : (object as Node);
   let { routes } = turn.state.kernel;
   const gone = before === null ? [] : blocksOf(before);
   const there = after === null ? [] : blocksOf(after);

@@ -97,7 +97,8 @@ describe("log against a plain array of terms", () => {
   it("Raft 5.4.1: a log is up-to-date by the term of its last entry, then by its length", () => {
     fc.assert(
       fc.property(histories, histories, (left, right) => {
-        const [mine, theirs] = [build(left).log, build(right).log];
+        const mine = build(left).log;
+        const theirs = build(right).log;
         const upToDate = logIsUpToDate(mine, lastIndex(theirs), lastTerm(theirs));
         const compared = lastTerm(theirs) - lastTerm(mine) || lastIndex(theirs) - lastIndex(mine);
         expect(upToDate).toBe(compared >= 0);

@@ -366,7 +366,8 @@ describe("restarts of daemon and host", () => {
   test("a stop that a restart of the daemon interrupts sends no SIGKILL, but SIGTERM still works", () => {
     const host = new Host({ runtime: "containerd", behaviours: [STUBBORN] });
     const sandbox = host.sandbox();
-    const [stubborn, obeys] = [host.start(sandbox, "stubborn"), host.start(sandbox, "app", 1)];
+    const stubborn = host.start(sandbox, "stubborn");
+    const obeys = host.start(sandbox, "app", 1);
     for (const containerId of [stubborn, obeys])
       host.begin({ kind: "stopContainer", podUid: "u1", containerId, graceUs: 1_000_000 });
     host.timerAt = null;

@@ -84,7 +84,8 @@ function someNode(name: string, draw: (below: number) => number): Node {
 
 /** A random event. */
 function applyRandomEvent(harness: SchedulerHarness, draw: (below: number) => number): void {
-  const [name, node] = [`p${draw(24)}`, `node-${draw(4)}`];
+  const name = `p${draw(24)}`;
+  const node = `node-${draw(4)}`;
   const pod = harness.pod(name) as Pod | undefined;
   switch (draw(12)) {
     case 0:

@@ -11,7 +11,8 @@ test("a second binding is refused", () => {
   const second = (status: Loose) => {
     const run = new ClusterHarness(bindingsAreChecked).put(podOf("a"));
     const bind = () => run.call("scheduler-1", bindRequest(podA, "node-1"));
-    const [first, next] = [bind(), bind()];
+    const first = bind();
+    const next = bind();
     run.put(podA).answer(first, statusResponse(SUCCESS));
     run.answer(next, statusResponse(status));
     return run.violated;

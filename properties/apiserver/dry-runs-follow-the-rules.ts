@@ -147,7 +147,8 @@ function isGatedCreation({ processes }: ClusterContext, { request, server }: Api
 function whyUnlikeGated(kind: RecordedKind, request: DryRun, stored: Value, response: ApiResponse) {
   const rollingOf = ({ object }: Value) => object?.spec?.updateStrategy?.rollingUpdate;
   if (response.kind !== "object" || !rollingOf(response)) return whyUnlikeRecorded(kind, request, stored, response);
-  const [given, due] = [rollingOf(response).maxUnavailable, rollingOf(request)?.maxUnavailable ?? 1];
+  const given = rollingOf(response).maxUnavailable;
+  const due = rollingOf(request)?.maxUnavailable ?? 1;
   if (given !== due) return `with the wrong ${describeMismatch("maxUnavailable", due, given)}`;
   const object = merged(response.object, { spec: { updateStrategy: { rollingUpdate: { maxUnavailable: null } } } });
   return whyUnlikeRecorded(kind, request, stored, { ...response, object });

@@ -71,7 +71,8 @@ function keeps({ before, after }: Update, parts: readonly string[], except: read
 }
 
 function isBound(binding: Binding, update: Update): boolean {
-  const [before, after] = [update.before as Pod, update.after as Pod];
+  const before = update.before as Pod;
+  const after = update.after as Pod;
   return (
     isNamedBy(binding, update) &&
     keeps(update, [], ["annotations", "labels"]) &&
@@ -91,7 +92,8 @@ function withoutTopology({ [ZONE_LABEL]: _zone, [REGION_LABEL]: _region, ...othe
 }
 
 function isReplaced({ resource, subresource, object }: UpdateRequest, update: Update): boolean {
-  const [asked, after] = [statedIn(object, subresource), fieldsOf(update.after)];
+  const asked = statedIn(object, subresource);
+  const after = fieldsOf(update.after);
   // The subresource `finalize` keeps only the status, and replaces the metadata (namespaceFinalizeStrategy).
   const isFinalize = subresource === "finalize";
   if (isFinalize && !keeps(update, ["status"], METADATA)) return false;
@@ -128,7 +130,9 @@ function isScaled(scale: Fields, update: Update): boolean {
 }
 
 function isPatched({ resource, subresource, type, patch }: PatchRequest, update: Update): boolean {
-  const [before, asked, after] = [fieldsOf(update.before), statedIn(patch, subresource), fieldsOf(update.after)];
+  const before = fieldsOf(update.before);
+  const asked = statedIn(patch, subresource);
+  const after = fieldsOf(update.after);
   if (subresource === "scale") return isScaled(asked, update);
   const mode = type === "merge" ? "merge" : "strategic";
   const changed = partsOf(resource, subresource);
@@ -158,7 +162,9 @@ function partsOf(resource: string, subresource: string): readonly string[] {
 type Mode = "replace" | "merge" | "strategic";
 
 function isMetadataPatched(name: (typeof METADATA)[number], patch: Fields, mode: Mode, { before, after }: Update) {
-  const [old, asked, now] = [before.metadata[name], patch[name], after.metadata[name]];
+  const old = before.metadata[name];
+  const asked = patch[name];
+  const now = after.metadata[name];
   if (asked === null) return sameOrEmpty(undefined, now);
   if (name === "labels" || name === "annotations") {
     const due = Object.entries({ ...old, ...fieldsOf(asked) }).filter(([, value]) => value !== null);
@@ -191,7 +197,9 @@ function fits(before: unknown, patch: unknown, after: unknown, mode: Mode, name 
     const now = listOf(after);
     return patch.length === now.length && patch.every((one, i) => fits(now[i], one, now[i], "replace"));
   }
-  const [old, asked, now] = [fieldsOf(before), fieldsOf(patch), fieldsOf(after)];
+  const old = fieldsOf(before);
+  const asked = fieldsOf(patch);
+  const now = fieldsOf(after);
   const names = Object.keys(asked);
   if (names.includes("$patch") || names.includes("$retainKeys")) return true;
   for (const field of names)
@@ -209,7 +217,8 @@ function fits(before: unknown, patch: unknown, after: unknown, mode: Mode, name 
  */
 function isRewritten(stated: unknown, stored: unknown, name: string): boolean {
   if (stated === "" || (stated === 0 && name !== "replicas")) return true;
-  const [one, two] = [String(stated), String(stored)];
+  const one = String(stated);
+  const two = String(stored);
   return QUANTITY.test(one) && QUANTITY.test(two) && quantityOf(one) === quantityOf(two);
 }
 

@@ -46,7 +46,8 @@ function whyWrong(request: ApiRequest, before: KubeObject | null, response: ApiR
   if (before?.metadata.deletionTimestamp !== undefined) return null;
   // An object without managers gets them by an apply.
   if (before !== null && before.metadata.managedFields === undefined) return whyWrongOwners({}, response.object);
-  const [old, now] = [leavesOf(before), leavesOf(response.object)];
+  const old = leavesOf(before);
+  const now = leavesOf(response.object);
   const owners = keeping(ownersOf(before), (path) => same(old[path], now[path]));
   const changed = Object.keys(now).filter((path) => !same(old[path], now[path]));
   const own = `Update ${manager}`;
@@ -65,7 +66,8 @@ function whyWrongApply(request: PatchRequest, before: KubeObject | null, respons
     ({ reason, field = "" }) => reason === "FieldManagerConflict" && !HOLDER.test(field),
   ).length;
   if ((response.kind !== "object" && conflicts === 0) || before?.metadata.deletionTimestamp !== undefined) return null;
-  const [old, wanted] = [leavesOf(before), leavesOf(request.patch as unknown as KubeObject)];
+  const old = leavesOf(before);
+  const wanted = leavesOf(request.patch as unknown as KubeObject);
   const own = `Apply ${request.fieldManager}`;
   const { [own]: last = [], ...others } =
     before?.metadata.managedFields === undefined ? { "Update before-first-apply": Object.keys(old) } : ownersOf(before);
@@ -75,7 +77,8 @@ function whyWrongApply(request: PatchRequest, before: KubeObject | null, respons
   if (conflicts !== due.length) return `with ${conflicts} conflicts, where [${due}] are due`;
   if (response.kind !== "object") return null;
   const kept = Object.entries(old).filter(([path]) => !last.includes(path) || ofOthers.includes(path));
-  const [values, now] = [{ ...Object.fromEntries(kept), ...wanted }, leavesOf(response.object)];
+  const values = { ...Object.fromEntries(kept), ...wanted };
+  const now = leavesOf(response.object);
   const wrong = Object.keys({ ...values, ...now }).find((path) => !same(values[path], now[path]));
   if (wrong !== undefined) return `with the wrong ${describeMismatch(wrong, values[wrong], now[wrong])}`;
   return whyWrongOwners(

@@ -5,7 +5,8 @@ import { ClusterHarness, objectOf } from "../cluster/testing.ts";
 import { fullRangesAreFull } from "./full-ranges-are-full.ts";
 
 /** Both addresses of the range are taken, or one. */
-const [FULL, HALF] = ["Aw==", "AQ=="];
+const FULL = "Aw==";
+const HALF = "AQ==";
 
 function refused(before: readonly string[], meanwhile: readonly string[] = []): string | null {
   const run = new ClusterHarness(fullRangesAreFull);

@@ -20,7 +20,8 @@ export const generationCountsChanges: ClusterProperty = {
     ledger.on("*", (change) => {
       const { resource, key, before, after, revision } = change;
       if (before === null || after === null || before.metadata.uid !== after.metadata.uid) return;
-      const [old, now] = [before.metadata.generation, after.metadata.generation];
+      const old = before.metadata.generation;
+      const now = after.metadata.generation;
       if (old === undefined && now === undefined) return;
       const grown = (now ?? 0) - (old ?? 0);
       const reasons = reasonsOf(before, after).filter((reason) => reason === DELETION || !UNCOUNTED.test(resource));

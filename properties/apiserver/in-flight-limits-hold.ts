@@ -38,7 +38,8 @@ export const inFlightLimitsHold: ClusterProperty = {
         if (message.kind !== "apiAnswer" || message.id !== latest?.id) return;
         if (message.response.kind !== "status" || message.response.status.code !== 429) return;
         const { before, isWrite } = latest;
-        const [count, limit] = [inFlight(before, isWrite), limitOf(before, isWrite)];
+        const count = inFlight(before, isWrite);
+        const limit = limitOf(before, isWrite);
         if (count < limit)
           context.violate(`${server} refuses a ${isWrite ? "write" : "read"} while it handles ${count} of ${limit}`);
       },

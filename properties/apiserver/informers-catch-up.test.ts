@@ -31,7 +31,8 @@ test("pending while an informer lacks a change, or fails again and again", () =>
 
 test("an informer that was complete is compared again when the store or its cache changes", () => {
   const spec = { resource: "pods", labelSelector: "", fieldSelector: "" };
-  const [stale, forgetful] = [harness(["a"]).after(60), harness(["a"], { spec }).after(60)];
+  const stale = harness(["a"]).after(60);
+  const forgetful = harness(["a"], { spec }).after(60);
   expect([stale.pending, forgetful.pending]).toEqual([null, null]);
   expect(stale.put(podOf("b")).pending).toBeNull();
   expect(stale.after(60).pending).toMatch(/last change of default\/b/);

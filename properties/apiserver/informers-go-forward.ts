@@ -38,7 +38,8 @@ function compare(context: ClusterContext, ledger: ClusterLedger, id: ProcessId, 
   if (now.resourceVersion === "" || (old.objects === now.objects && old.resourceVersion === now.resourceVersion))
     return;
   const { resource } = now.spec;
-  const [from, to] = [Number(old.resourceVersion), Number(now.resourceVersion)];
+  const from = Number(old.resourceVersion);
+  const to = Number(now.resourceVersion);
   if (to < from) {
     context.violate(`the informer of ${id} for ${resource} goes back from version ${from} to ${to}`, {
       from,
@@ -129,7 +130,8 @@ function misfiledKey(old: Informer, now: Informer): string | null {
   };
   let misfiled: string | null = null;
   mapDifference(old.objects, now.objects, (key, before, after) => {
-    const [was, is] = [entryOf(before), entryOf(after)];
+    const was = entryOf(before);
+    const is = entryOf(after);
     if ((is !== undefined && !isUnder(is, key)) || (was !== undefined && was !== is && isUnder(was, key)))
       misfiled = key;
   });

@@ -119,7 +119,8 @@ function mergedList(name: string, target: Fields, patch: Fields): readonly unkno
   for (const one of having(undefined)) elements.set(idOf(one), merged(elements.get(idOf(one)), one));
   for (const one of [...having("delete"), ...dropped]) elements.delete(idOf(one));
   // The named elements are in the order of the patch. Another one goes before a named one that it was before.
-  const [was, named] = [old.map(idOf), order.map(idOf).filter((id) => elements.has(id))];
+  const was = old.map(idOf);
+  const named = order.map(idOf).filter((id) => elements.has(id));
   const others = [...elements.keys()].filter((id) => !named.includes(id));
   const ids: unknown[] = [];
   while (named.length > 0 && others.length > 0)

@@ -26,7 +26,8 @@ export function cachedObjectsOf(informers: readonly Informer[]): readonly (reado
 
 /** Describes how the limits in a quota's status differ from those in its spec, or returns null if they are equal. */
 export function whyOtherLimits({ spec, status }: ResourceQuota): string | null {
-  const [wanted, told] = [spec?.hard ?? {}, status?.hard ?? {}];
+  const wanted = spec?.hard ?? {};
+  const told = status?.hard ?? {};
   const name = Object.keys({ ...wanted, ...told }).find(
     (one) => !(one in wanted && one in told) || milliOf(wanted[one]) !== milliOf(told[one]),
   );
@@ -50,7 +51,8 @@ export function whyOtherUsage(
       resource !== "events" && object.metadata.namespace === quota.metadata.namespace && isInScope(quota, object),
   );
   for (const name of Object.keys(quota.spec?.hard ?? {})) {
-    let [least, most] = [0, 0];
+    let least = 0;
+    let most = 0;
     for (const [resource, object] of own) {
       const usage = usageOf(name, resource, object) ?? 0;
       const isReleased = resource === "pods" && name !== "count/pods" && isOverdue(object, wall ?? Infinity);

@@ -50,7 +50,8 @@ export const quotasHold: ClusterProperty = {
         const more = podsIn(after.status?.used) - podsIn(before.status?.used);
         if (more <= 0) return;
         known.added += more;
-        const [used, hard] = [podsIn(after.status?.used), podsIn(after.status?.hard)];
+        const used = podsIn(after.status?.used);
+        const hard = podsIn(after.status?.hard);
         // The controller writes what there is, even above the limit.
         if (used > hard && !sent.has(countOf(key, beforeRevision, after)))
           context.violate(`quota ${key} allows ${hard} pods, and an API server admits number ${used}`, { used, hard });

@@ -104,7 +104,8 @@ function whyWrong(ledger: ClusterLedger, watch: Watch, { type, object }: WatchEv
   const { filter, request } = watch;
   if (filter === null || Number.isNaN(watch.revision)) return null;
   if (type === "BOOKMARK" && !request.allowWatchBookmarks) return "with a bookmark, which it does not allow";
-  const [from, to] = [watch.revision, Number(object.metadata.resourceVersion)];
+  const from = watch.revision;
+  const to = Number(object.metadata.resourceVersion);
   watch.revision = to;
   if (type === "BOOKMARK" ? to < from : to <= from) return `with ${type} at version ${to}, after version ${from}`;
   if (from < ledger.knownFrom - 1) return null;

@@ -21,7 +21,8 @@ export function optsOut({ metadata: { labels, annotations } }: Endpoints): boole
  * undefined.
  */
 export function sourceOf(view: View, key: string): Endpoints | undefined {
-  const [service, endpoints] = [view.get<Service>("services", key), view.get<Endpoints>("endpoints", key)];
+  const service = view.get<Service>("services", key);
+  const endpoints = view.get<Endpoints>("endpoints", key);
   if (service === undefined || service.spec.selector !== undefined) return undefined;
   return endpoints === undefined || optsOut(endpoints) ? undefined : endpoints;
 }

@@ -52,7 +52,8 @@ export class LateTimers {
   constructor(ledger: ClusterLedger) {
     ledger.on<Lease>("leases", ({ key, before, after, atUs }) => {
       if (key !== LEASE) return;
-      const [from, to] = [before?.spec?.renewTime, after?.spec?.renewTime];
+      const from = before?.spec?.renewTime;
+      const to = after?.spec?.renewTime;
       if (before?.spec?.holderIdentity !== after?.spec?.holderIdentity) this.#jump = null;
       else if (from && to && microsOf(to) > microsOf(from) + BEHIND_US) this.#jump = { atUs, from: microsOf(from) };
     });

@@ -7,7 +7,8 @@ import { endpointsMatchTheView } from "./endpoints-match-the-view.ts";
 const ports = [{ port: 80 }];
 const service = objectOf("Service", "web", { spec: { selector: { app: "web" }, ports } });
 const pod = (name: string, podIP: string, ready: boolean) => podOf(name, { ready, status: { podIP } });
-const [READY, UNREADY] = [pod("a", "10.0.0.1", true), pod("b", "10.0.0.2", false)];
+const READY = pod("a", "10.0.0.1", true);
+const UNREADY = pod("b", "10.0.0.2", false);
 
 function addressOf({ metadata: { name, namespace, uid }, spec, status }: Loose): Loose {
   return { ip: status.podIP, nodeName: spec.nodeName, targetRef: { kind: "Pod", namespace, name, uid } };

@@ -37,7 +37,8 @@ export const endpointsMatchTheView: ClusterProperty = {
       if (!isWrite)
         return service === undefined ? null : `${request.verb}s the Endpoints of service ${key}, which exists`;
       if (service === undefined || !hasSlices(service)) return `writes the Endpoints ${key}, which are not its own`;
-      const [written, cached] = [request.object as Endpoints, view.get<Endpoints>("endpoints", key)];
+      const written = request.object as Endpoints;
+      const cached = view.get<Endpoints>("endpoints", key);
       const wrong = wrongEndpoints(written, wantedFor(view, service), addressesMax);
       if (wrong !== null) return `writes an Endpoints object ${key} that ${wrong}`;
       return cached && same(contentOf(cached), contentOf(written)) ? `writes the unchanged Endpoints ${key}` : null;
@@ -52,7 +53,8 @@ export const endpointsMatchTheView: ClusterProperty = {
     expectInTime(session, CONTROLLER, ["services", "pods", "endpoints"], function* () {
       const { view, ledger } = session;
       for (const service of view.all<Service>("services").filter(hasSlices)) {
-        const [key, wanted] = [keyOf(service), wantedFor(view, service)];
+        const key = keyOf(service);
+        const wanted = wantedFor(view, service);
         const namespace = ledger.get("namespaces", service.metadata.namespace ?? "")?.object;
         if (same(settled.get(key), wanted) || (namespace && isDeleting(namespace))) continue;
         const present = view.get<Endpoints>("endpoints", key);

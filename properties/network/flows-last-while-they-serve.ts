@@ -26,7 +26,8 @@ export const flowsLastWhileTheyServe: ClusterProperty = {
     onStep({ id }, before, after, { now }) {
       if (after.kind !== "proxy" || before.kind !== "proxy" || before.syncs === after.syncs) return;
       for (const [key, flow] of mapEntries(before.kernel.flows)) {
-        const [isDue, isKept] = [mustGo(before, after, flow, now), mapHas(after.kernel.flows, key)];
+        const isDue = mustGo(before, after, flow, now);
+        const isKept = mapHas(after.kernel.flows, key);
         if (isDue !== isKept) continue;
         const through = flow.target === null ? "without an endpoint" : `through ${endpointOf(flow.target)}`;
         context.violate(`${id} ${isKept ? "keeps the stale" : "clears the working"} flow ${key} ${through}`);

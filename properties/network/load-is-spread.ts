@@ -40,7 +40,8 @@ export const loadIsSpread: ClusterProperty = {
       if (!target || decision?.kind !== "choose") return null;
       const { service, portName, affinityUs } = rulesFor(before, packet.tuple)[0]!;
       const key = `${process.id} ${service}:${portName} ${packet.tuple.source}`;
-      const [last, endpoint] = [choices.get(key), endpointOf(target)];
+      const last = choices.get(key);
+      const endpoint = endpointOf(target);
       const isFree = last !== undefined && input.now - last.at > affinityUs && decision.endpoints.length > 1;
       const repeats = last?.endpoint === endpoint ? last.repeats + Number(isFree) : 0;
       choices.set(key, { endpoint, at: input.now, repeats });

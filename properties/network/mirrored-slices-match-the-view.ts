@@ -63,7 +63,8 @@ function wrongSlice(slice: EndpointSlice, source: Endpoints): string | null {
     return `has the wrong ${describeMismatch("labels", due, slice.metadata.labels)}`;
   if (!same(slice.metadata.annotations ?? {}, copied))
     return `has the wrong ${describeMismatch("annotations", copied, slice.metadata.annotations)}`;
-  const [rows, wanted] = [rowsOfSlice(slice), wantedRows(source)];
+  const rows = rowsOfSlice(slice);
+  const wanted = wantedRows(source);
   if (rows.length === 0) return "is empty";
   if (slice.endpoints.some(({ addresses }) => addresses[0]!.includes(":") !== (slice.addressType === "IPv6")))
     return `has an address that is not ${slice.addressType}`;

@@ -57,7 +57,8 @@ export function wrongRules(
   const zone = objectsOf("nodes").find((one) => keyOf(one) === node)?.metadata.labels?.[ZONE_LABEL] ?? "";
   for (const service of services) {
     const key = keyOf(service);
-    const [rules, ports] = [mapGet(kernel.rules, key) ?? [], service.spec.ports ?? []];
+    const rules = mapGet(kernel.rules, key) ?? [];
+    const ports = service.spec.ports ?? [];
     if (rules.length !== ports.length) return `has rules for ${rules.length} of ${ports.length} ports of ${key}`;
     const own = slices.filter((slice) => serviceOfSlice(slice) === key);
     for (const [i, port] of ports.entries()) {

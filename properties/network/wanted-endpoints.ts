@@ -92,7 +92,8 @@ function inOrder(value: unknown): unknown {
 function endpointFor(service: Service, pod: Pod, zone: string | undefined): Fields {
   const { nodeName, hostname, subdomain } = pod.spec;
   const { name, namespace, uid } = pod.metadata;
-  const [serving, terminating] = [isReady(pod), isDeleting(pod)];
+  const serving = isReady(pod);
+  const terminating = isDeleting(pod);
   const ready = service.spec.publishNotReadyAddresses === true || (serving && !terminating);
   return {
     addresses: [pod.status?.podIP],

@@ -74,7 +74,8 @@ function rankOf({ runtime }: KubeletState, worker: PodWorker): Rank {
 }
 
 function isBefore(one: Rank, other: Rank): boolean {
-  const [a, b] = [one.aboveBytes > 0, other.aboveBytes > 0];
+  const a = one.aboveBytes > 0;
+  const b = other.aboveBytes > 0;
   if (a !== b) return a;
   if (one.priority !== other.priority) return one.priority < other.priority;
   return one.aboveBytes > other.aboveBytes;

@@ -25,7 +25,8 @@ export const heartbeatsKeepComing: ClusterProperty = {
        * Since when the kubelet has had no pending request for its lease, and none for its node. Infinity while such a
        * request is pending.
        */
-      let [leaseNow, statusNow] = [Infinity, Infinity];
+      let leaseNow = Infinity;
+      let statusNow = Infinity;
       return {
         calls(request) {
           if (request.resource === "nodes") statusNow = Infinity;

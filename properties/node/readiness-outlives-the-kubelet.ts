@@ -31,7 +31,8 @@ export const readinessOutlivesTheKubelet: ClusterProperty = {
           if (!seenReady.has(worker.uid)) checkUnready(kubelet, worker, status);
           if (worker.phase !== "sync" || (old === undefined && !isReady(worker.pod))) return;
           for (const { name } of containersOf(worker.pod.spec)) {
-            const [before, now] = [statusNamed(old ?? worker.pod.status, name), statusNamed(status, name)];
+            const before = statusNamed(old ?? worker.pod.status, name);
+            const now = statusNamed(status, name);
             if (before?.ready !== true || now?.ready === true || before.containerID !== now?.containerID) continue;
             const real = newest(kubelet.snapshot(worker), name);
             if (real?.state !== "running" || real.startedAt >= kubelet.state.bootedWall - KEPT_US) continue;

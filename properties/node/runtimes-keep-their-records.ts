@@ -28,7 +28,8 @@ export const runtimesKeepTheirRecords: ClusterProperty = {
         if (state.kind === "runtime") crashed.set(index, state);
       },
       onBoot({ id, index, state }) {
-        const [first, last] = [settled.get(index), crashed.get(index)];
+        const first = settled.get(index);
+        const last = crashed.get(index);
         settled.delete(index);
         if (first === undefined || last === undefined || state.kind !== "runtime") return;
         const wrong = wrongContainer(first, last, state) ?? wrongSandbox(first, last, state);

@@ -61,7 +61,8 @@ export const terminalPhaseAbsorbing: ClusterProperty = {
       if (after === null || !isTerminal(after)) endedAt.delete(uid);
       else if (end === undefined || before?.status?.phase !== phaseOf(after)) endedAt.set(uid, revision);
       if (before === null || after === null || end === undefined || before.metadata.uid !== uid) return;
-      const [from, to] = [phaseOf(before), phaseOf(after)];
+      const from = phaseOf(before);
+      const to = phaseOf(after);
       if (from === to || isUnderWay(key, to, end)) return;
       context.violate(`the phase of pod ${key} goes from ${from} to ${to}`, { uid, revision });
     });

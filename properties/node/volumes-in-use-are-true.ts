@@ -39,7 +39,8 @@ export const volumesInUseAreTrue: ClusterProperty = {
           const { node, state, config, syncedNow } = kubelet;
           if (node === null || !state.node.isRegistered || kubelet.awaits("nodes") || !knowsWhatRuns(kubelet, state))
             return;
-          const [listed, used] = [node.status?.volumesInUse ?? [], claimsUsed(state)];
+          const listed = node.status?.volumesInUse ?? [];
+          const used = claimsUsed(state);
           const claim = [...listed, ...used].find((one) => listed.includes(one) !== used.includes(one));
           if (claim === undefined) return;
           const heldUs = kubelet.heldUs(`volumes ${changes} ${syncedNow} ${node.metadata.resourceVersion}`);

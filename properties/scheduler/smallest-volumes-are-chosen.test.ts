@@ -6,7 +6,8 @@ import { decided, nodeOf, pendingPod, schedulerState } from "./testing.ts";
 
 const volume = (name: string, storage: string) =>
   objectOf("PersistentVolume", name, { spec: { storageClassName: "late", capacity: { storage } } });
-const [large, small] = [volume("large", "2Gi"), volume("small", "1Gi")];
+const large = volume("large", "2Gi");
+const small = volume("small", "1Gi");
 const claim = objectOf("PersistentVolumeClaim", "data", {
   spec: { storageClassName: "late", resources: { requests: { storage: "1Gi" } } },
 });
@@ -32,7 +33,8 @@ test("holds for the smallest volume, and is violated by a larger one", () => {
 });
 
 test("a volume that two pods have shared is free again when the binding of one has failed", () => {
-  const [first, second] = [claim, { ...claim, metadata: { ...claim.metadata, name: "other", uid: "other" } }];
+  const first = claim;
+  const second = { ...claim, metadata: { ...claim.metadata, name: "other", uid: "other" } };
   const cycle = ({ metadata }: Loose) => ({
     toWrite: [{ ...small, spec: { ...small.spec, claimRef: metadata } }],
     written: [],

@@ -63,7 +63,9 @@ test("the victims may come between the spared pods, and are tried last at first"
 });
 
 test("violated by victims of a possible order that cost more than those of another node", () => {
-  const [big, one, two] = [on("n1", "big", "1", 1), on("n1", "one", "500m", 1), on("n1", "two", "500m", 1)];
+  const big = on("n1", "big", "1", 1);
+  const one = on("n1", "one", "500m", 1);
+  const two = on("n1", "two", "500m", 1);
   const decision = { nominated: "n1", victims: [one, two] };
   expect(after([one, two, big, high], decision)).toBeNull();
   expect(after([one, two, big, on("n2", "other", "2", 1)], decision)).toBe(

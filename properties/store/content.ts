@@ -25,7 +25,8 @@ export interface ContentDifference {
 export function eachDifference(left: StoreState, right: StoreState, visit: ContentDifference): void {
   if (left.keys !== right.keys)
     mapDifference(left.keys, right.keys, (key, before, after) => {
-      const [old, now] = [liveVersion(before), liveVersion(after)];
+      const old = liveVersion(before);
+      const now = liveVersion(after);
       if (old !== now) visit.key(key, old, now);
     });
   if (left.leases !== right.leases) mapDifference(left.leases, right.leases, visit.lease);

@@ -51,7 +51,8 @@ export const revisionMonotonic: StoreProperty = {
         },
         onStep({ id }, before, after) {
           if (after.kind !== "member") return;
-          const [old, now] = [(before as MemberState).raft.application.revision, after.raft.application.revision];
+          const old = (before as MemberState).raft.application.revision;
+          const now = after.raft.application.revision;
           if (now < old)
             context.violate(`${id} goes back from revision ${old} to ${now}`, { member: id, from: old, to: now });
         },

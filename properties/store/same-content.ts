@@ -80,7 +80,8 @@ export const sameContent: StoreProperty = {
         for (const left of members)
           for (const right of members) {
             if (left.index >= right.index) continue;
-            const [one, other] = [left.state.raft.application, right.state.raft.application];
+            const one = left.state.raft.application;
+            const other = right.state.raft.application;
             if (one.consistentIndex !== other.consistentIndex) continue;
             const difference = describeDifference(one, other, [left.id, right.id]);
             if (difference === null) continue;

@@ -8,7 +8,8 @@ const job = (name: string, at: string) =>
   objectOf("Job", name, {
     metadata: { ...ownedBy(hourly), annotations: { "batch.kubernetes.io/cronjob-scheduled-timestamp": at } },
   });
-const [one, two] = ["2026-01-01T01:00:00Z", "2026-01-01T02:00:00Z"];
+const one = "2026-01-01T01:00:00Z";
+const two = "2026-01-01T02:00:00Z";
 const harness = () => new ClusterHarness(cronRunsOnce).put(job("a", one));
 
 test("holds for one Job at each time, and when a deleted one is created again", () => {

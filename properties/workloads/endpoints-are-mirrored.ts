@@ -23,7 +23,8 @@ export const endpointsAreMirrored: ClusterProperty = {
         if (!runsController(context, "endpointslice-mirroring")) return null;
         for (const { key, object } of ledger.all<Service>("services").values()) {
           if (object.spec.selector !== undefined || object.spec.type === "ExternalName") continue;
-          const [wanted, told] = [writtenFor(ledger, key), mirroredFor(ledger, key)];
+          const wanted = writtenFor(ledger, key);
+          const told = mirroredFor(ledger, key);
           if (isBeingDeleted(ledger, key) ? told.some((one) => !wanted.includes(one)) : !same(wanted, told))
             return `the Endpoints ${key} have [${wanted.join(", ")}], but their slices [${told.join(", ")}]`;
         }

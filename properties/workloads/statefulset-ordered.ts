@@ -25,7 +25,9 @@ function checkRequest(sync: Sync<StatefulSet>, request: ApiRequest, { wall }: Mo
   const { owner: set } = sync;
   const name = createdBy(request, "pods")?.metadata.name ?? deletedBy(request, "pods");
   if (name === null || !isOrdered(set)) return null;
-  const [pods, wanted, ordinal] = [podsIn(sync), ordinalsOf(set), ordinalOf(set, name)];
+  const pods = podsIn(sync);
+  const wanted = ordinalsOf(set);
+  const ordinal = ordinalOf(set, name);
   const blocker = (ordinals: readonly number[]) => firstUnavailable(set, pods, ordinals, wall);
   if (request.verb === "create") {
     const why = blocker(wanted.filter((other) => other < ordinal));

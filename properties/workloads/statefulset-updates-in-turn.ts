@@ -35,7 +35,9 @@ function checkRequest(sync: Sync<StatefulSet>, request: ApiRequest, { wall }: Mo
   const { owner: set } = sync;
   const name = deletedBy(request, "pods");
   if (name === null) return null;
-  const [pods, wanted, ordinal] = [podsIn(sync), ordinalsOf(set), ordinalOf(set, name)];
+  const pods = podsIn(sync);
+  const wanted = ordinalsOf(set);
+  const ordinal = ordinalOf(set, name);
   const pod = pods.get(ordinal);
   if (pod === undefined || isTerminal(pod) || !wanted.includes(ordinal)) return null;
   const { replacesBrokenPods, allowsMaxUnavailable } = sync.config as StatefulSetConfig;

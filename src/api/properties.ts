@@ -134,7 +134,8 @@ export function watchCondition<T extends MachineTypes>(
   // In a run, only the last result of a liveness condition counts.
   const countsAll = condition.kind === "always" || isExhaustive === true;
   let restsOnEmpty = false;
-  let [isSkipping, emptyResults] = [false, 0];
+  let isSkipping = false;
+  let emptyResults = 0;
   // The answer may need a look at all states, so the intervals between the questions double.
   const skipsTest = () =>
     (isSkipping ||= Number.isInteger(Math.log2(++emptyResults)) && reader.skipsTest(argumentsNow()));

@@ -11,7 +11,8 @@ const KINDS_MAX = 8;
 /** The number of values of one kind that every request may have. */
 const RELATED_MAX = 4;
 /** The number of samples of each kind that are shrunk, and the most steps for each. */
-const [SHRUNK_SAMPLES, SHRINK_STEPS_MAX] = [4, 30];
+const SHRUNK_SAMPLES = 4;
+const SHRINK_STEPS_MAX = 30;
 
 export interface RequestValues {
   /** Says which values are tried, as a sentence without its subject. */

@@ -39,7 +39,8 @@ test("clients with the kubeconfig use the cluster, others are refused, and an in
     const { items } = await config.makeApiClient(k8s.CoreV1Api).listNode();
     const [address = ""] = /http:\S+\/page/.exec(output) ?? [];
     const page = await fetch(address, { method: "POST", body: '{"kind":"advance","ms":0,"eventsMax":0}' });
-    const [secure, wrong] = [await statusOf(`${server}/api`, ca, token), await statusOf(`${server}/api`, ca, "wrong")];
+    const secure = await statusOf(`${server}/api`, ca, token);
+    const wrong = await statusOf(`${server}/api`, ca, "wrong");
     const plain = await fetch(new URL("/api", address));
     const account = new k8s.KubeConfig();
     account.loadFromFile(limited);
@@ -105,7 +106,8 @@ test("with --assume-secrets, a pod starts without its Secret, and a hangup keeps
 }, 60_000);
 
 test("a taken port and a kubeconfig of other clusters are mistakes", async () => {
-  const [server, other] = [new LocalServer({}, () => {}), new LocalServer({}, () => {})];
+  const server = new LocalServer({}, () => {});
+  const other = new LocalServer({}, () => {});
   const port = await server.listen(0);
   await expect(other.listen(port)).rejects.toThrow(`--port ${port}: another program uses this port`);
   server.close();
@@ -115,7 +117,8 @@ test("a taken port and a kubeconfig of other clusters are mistakes", async () =>
 });
 
 test("the recording cannot be one of the kubeconfigs", () => {
-  const [one, two] = [reports.at("one"), reports.at("two")];
+  const one = reports.at("one");
+  const two = reports.at("two");
   for (const record of [one, two])
     expect(() => new Credentials(one, [`default/a=${two}`], record)).toThrow("is also named for a kubeconfig");
 });

@@ -142,7 +142,8 @@ export function bodyOfClass(dto: Value, depth = 0): Body | null {
     if (field.type !== "ClassProperty" || field.optional) continue;
     const validators: readonly string[] = decoratorsOf(scope.source, field).match(/(?<=@)Is\w+/g) ?? [];
     if (validators.includes("IsOptional")) continue;
-    const [name, type] = [nameIn(field.key), textOf(scope.source, field.typeAnnotation).replace(/^:\s*/, "")];
+    const name = nameIn(field.key);
+    const type = textOf(scope.source, field.typeAnnotation).replace(/^:\s*/, "");
     const named = lookUp(scope, type);
     const [member] = isThing(named, "object") ? named.fields.values() : [];
     const nested = bodyOfClass(named, depth + 1);

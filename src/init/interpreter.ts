@@ -52,7 +52,8 @@ export class Interpreter {
   load(path: string): Value {
     let module = this.#modules.get(path);
     if (module === undefined) {
-      const [source, exports] = [this.#sources.files.get(path)!, new Thing("object")];
+      const source = this.#sources.files.get(path)!;
+      const exports = new Thing("object");
       module = new Thing("object");
       module.fields.set("exports", exports);
       this.#modules.set(path, module);
@@ -293,7 +294,8 @@ export class Interpreter {
       case "BinaryExpression":
         return node.operator === "+" ? this.#joined([of(node.left), of(node.right)]) : undefined;
       case "LogicalExpression": {
-        const [left, right] = [of(node.left), of(node.right)];
+        const left = of(node.left);
+        const right = of(node.right);
         if (node.operator === "&&") return right;
         return typeof right === "string" ? (this.stringOf(left) ?? right) : (left ?? right);
       }

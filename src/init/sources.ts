@@ -87,11 +87,13 @@ const isCode = (path: string) => /(\.[cm]?[jt]sx?|\/[^./]+)$/.test(path);
 async function collect(project: Project, entries: readonly string[], resolver: PluginBuild): Promise<Sources> {
   const root = realpathSync(project.root);
   const files = new Map<string, Source>();
-  const [packages, missing] = [new Map<string, string>(), new Map<string, string>()];
+  const packages = new Map<string, string>();
+  const missing = new Map<string, string>();
   const waiting = new Set(entries);
   for (const path of waiting) {
     const text = readFileSync(resolve(root, path), "utf8");
-    const [tree, imports] = [parseFile(path, text), new Map<string, string>()];
+    const tree = parseFile(path, text);
+    const imports = new Map<string, string>();
     files.set(path, { path, text, tree, imports });
     for (const [specifier, isNeeded] of specifiersIn(tree)) {
       const from = { kind: "import-statement", resolveDir: dirname(resolve(root, path)) } as const;

@@ -26,9 +26,11 @@ export function logSilenceMs(firstMs, elapsedMs) {
  *   `columns` is null unless standard error is a terminal
  */
 function beat({ cells, status, silenceMs, columns, startedMs }) {
-  let [writes, quietSinceMs] = [0, startedMs];
+  let writes = 0;
+  let quietSinceMs = startedMs;
   setInterval(() => {
-    const [now, seen] = [Date.now(), Atomics.load(cells, CELL.writes)];
+    const now = Date.now();
+    const seen = Atomics.load(cells, CELL.writes);
     if (seen !== writes || Atomics.load(cells, CELL.writers) > 0) [writes, quietSinceMs] = [seen, now];
     const waitMs = columns === null ? logSilenceMs(silenceMs, quietSinceMs - startedMs) : silenceMs;
     if (now - quietSinceMs < waitMs) return;

@@ -130,7 +130,8 @@ export class Watchdog<Site> {
    */
   without<T>(work: () => T): T {
     if (Number.isNaN(this.#cpuMs)) return work();
-    const [cpuMs, heapBytes] = [readCpuMs(), v8.getHeapStatistics().used_heap_size];
+    const cpuMs = readCpuMs();
+    const heapBytes = v8.getHeapStatistics().used_heap_size;
     try {
       return work();
     } finally {

@@ -167,7 +167,10 @@ test("a default campaign finds a client that continues a transaction on a new co
       (_nodes, { ledger }) => !(ledger?.state as ProgramView | undefined)?.exports?.balance,
     );
     const suite = programSuite("bookings", {
-      ...{ program: BOOKINGS, nodes: 1, env, request: () => ({ method: "POST", path: "/" }) },
+      program: BOOKINGS,
+      nodes: 1,
+      env,
+      request: () => ({ method: "POST", path: "/" }),
       services: { ledger: { program: LEDGER, mayFail: false } },
       properties: [balances],
     });

@@ -38,7 +38,8 @@ function findValue(file: Buffer, bucket: Buffer, key: string): Buffer | null {
   if (page.readUInt16LE(PAGE.flags) !== LEAF_FLAG) return null;
   for (let i = 0; i < page.readUInt16LE(PAGE.count); i++) {
     const element = page.subarray(PAGE.elements + i * ELEMENT_BYTES);
-    const [start, length] = [element.readUInt32LE(4), element.readUInt32LE(8)];
+    const start = element.readUInt32LE(4);
+    const length = element.readUInt32LE(8);
     if (element.toString("latin1", start, start + length) === key) return element.subarray(start + length);
   }
   return null;

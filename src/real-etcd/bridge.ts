@@ -51,7 +51,8 @@ export class Bridge {
   /** Translates an operator's request or a client's message. */
   toProgram(input: Exclude<Input<MemberTypes>, { kind: "timer" }>): Translation {
     if (input.kind === "request") return this.#call(null, input.id, input.body);
-    const [client, message] = [input.from, input.message as ClientMessage];
+    const client = input.from;
+    const message = input.message as ClientMessage;
     if (message.kind === "call") return this.#call(client, message.id, message.request);
     const id = message.watchId;
     const watch = this.#watches.get(id);

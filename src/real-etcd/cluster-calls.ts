@@ -50,7 +50,8 @@ export function performChange(
   self: string | null,
 ): void {
   const miss = (why: string) => world.skipOperation(index, why);
-  const [to, member] = [resolveMember(world, operation.to, self), resolveMember(world, operation.member, self)];
+  const to = resolveMember(world, operation.to, self);
+  const member = resolveMember(world, operation.member, self);
   if (to === null || member === null)
     return void miss(`there is no ${to === null ? operation.to : operation.member} for it`);
   if (operation.kind === "removeMember") {

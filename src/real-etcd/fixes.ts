@@ -134,7 +134,8 @@ const acceptNegativeRevision: Fix = (isOn, read) => {
 const confirmRenewal: Fix = (isOn, read) => {
   const file = "etcdserver/server.go";
   const hasPointers = read(file).includes("Process(ctx context.Context, m *raftpb.Message)");
-  const [step, lessor] = ["return s.r.Step(ctx, m)", "confirmingLessor{s.lessor, s}"];
+  const step = "return s.r.Step(ctx, m)";
+  const lessor = "confirmingLessor{s.lessor, s}";
   return {
     edits: [
       {
@@ -199,7 +200,8 @@ func (l confirmingLessor) Renew(id lease.LeaseID) (int64, error) {
 
 /** The fix acts only after a recent tick, so it cannot hide a bug in the check that etcd makes otherwise. */
 const confirmExpiry: Fix = (isOn) => {
-  const [file, isActive] = ["etcdserver/server.go", "func (s *EtcdServer) isActive() bool {"];
+  const file = "etcdserver/server.go";
+  const isActive = "func (s *EtcdServer) isActive() bool {";
   const isDeposed = "func (s *EtcdServer) isDeposed() bool { status := s.r.Status(); return status.Lead != status.ID }";
   return {
     edits: [
@@ -264,8 +266,10 @@ const readOptionsOfNewWatch: Fix = (isOn) => {
 
 /** One variable is enough, because no lock is taken between the start of a watcher and the return of `Watch`. */
 const reportStartOfNewWatch: Fix = (isOn, read) => {
-  const [watcher, start] = ["type watcher struct {", "wa.minRev = s.store.currentRev + 1"];
-  const [call, refusal] = ["creq.StartRevision, filters...)", "wr.CancelReason = err.Error()"];
+  const watcher = "type watcher struct {";
+  const start = "wa.minRev = s.store.currentRev + 1";
+  const call = "creq.StartRevision, filters...)";
+  const refusal = "wr.CancelReason = err.Error()";
   const store = fileWith(start, ["storage/mvcc/watchable_store.go", "mvcc/watchable_store.go"], read);
   const isLate = "creq.StartRevision == 0 && wr.Header.Revision > startedAt";
   return {
@@ -280,7 +284,8 @@ const reportStartOfNewWatch: Fix = (isOn, read) => {
 
 /** The watcher moves on only at the moment at which it would be canceled. */
 const keepIdleWatch: Fix = (isOn, read) => {
-  const [restore, isCompacted] = ["err := s.store.Restore(b)", "if w.minRev < compactRev {"];
+  const restore = "err := s.store.Restore(b)";
+  const isCompacted = "if w.minRev < compactRev {";
   const file = fileWith(restore, ["storage/mvcc/watchable_store.go", "mvcc/watchable_store.go"], read);
   const remember = "for wa := range s.synced.watchers { resumesAt[wa] = s.store.currentRev + 1 }";
   const moveOn = `if w.minRev < compactRev && resumesAt[w] >= compactRev && ${isOn} { w.minRev = compactRev }`;

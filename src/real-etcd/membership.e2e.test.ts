@@ -27,7 +27,8 @@ const scenarioWith = (parts: object = {}) => decode(StoreScenarioSchema, { ...BA
 
 /** The stand-in is m1. The spare only records its settings, and prints `line` and exits if it has an exit code. */
 function standIn(bug?: Bug, exitCode: number | null = null, line = "") {
-  const [founder, starts] = [smallEtcd(bug), [] as unknown[]];
+  const founder = smallEtcd(bug);
+  const starts = [] as unknown[];
   const state = createProgramState(
     { exports: {}, seen: null, exitCode, printed: [line] },
     { status: {}, connections: [] } as never,

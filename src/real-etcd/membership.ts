@@ -72,7 +72,8 @@ export class Membership {
       if (known !== undefined && learners.includes(known))
         record("promoteMember", known, { voters: [...voters, known], learners: others(learners) });
     } else {
-      const [member, isLearner] = [memberAt(peerURLs[0]), action === "addLearnerNode"];
+      const member = memberAt(peerURLs[0]);
+      const isLearner = action === "addLearnerNode";
       if (this.has(member) || (isLearner && learners.length >= LEARNERS_MAX)) return;
       this.#ids.set(member, String(id));
       record("addMember", member, isLearner ? { learners: [...learners, member] } : { voters: [...voters, member] });

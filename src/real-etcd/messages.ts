@@ -122,15 +122,13 @@ export function watchCallOf(create: WatchCreate): StreamStart {
 export function watchResponseOf(watchId: string, sequence: number, json: string | null): WatchResponse {
   const { header, events = [], padding: _, ...fields } = json === null ? ({} as Fields) : JSON.parse(json);
   return {
-    ...{
-      kind: "watchResponse",
-      watchId,
-      sequence,
-      created: false,
-      canceled: true,
-      compactRevision: 0,
-      fragment: false,
-    },
+    kind: "watchResponse",
+    watchId,
+    sequence,
+    created: false,
+    canceled: true,
+    compactRevision: 0,
+    fragment: false,
     ...fields,
     revision: header?.revision ?? 0,
     events: events.map((event: Fields) => ({ prevKv: null, ...event })),

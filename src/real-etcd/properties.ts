@@ -138,7 +138,8 @@ const writesStayInLogs: StoreProperty = {
       {
         returned(call) {
           if (call.op.response?.kind === "error" || isReadRequest(call.op.request)) return;
-          const [place, text] = [ledger.placeOf(call.id), describeCall(call)];
+          const place = ledger.placeOf(call.id);
+          const text = describeCall(call);
           if (place === undefined)
             context.violate(`${text} is acknowledged, but no member has applied it`, { call: call.id }, "not-applied");
           else if (place.index > (last?.index ?? 0)) last = { ...place, text };

@@ -18,7 +18,8 @@ export const storeFollowsLog: StoreProperty = {
       onSend(process, _to, response) {
         if (response.kind !== "watchResponse" || !isMember(process)) return;
         const { application } = process.state.raft;
-        const [member, { revision }] = [process.id, application];
+        const member = process.id;
+        const { revision } = application;
         if (response.revision > revision)
           context.violate(
             `${member} reports revision ${response.revision}, but the entries that it has applied lead only to revision ${revision}`,

@@ -305,7 +305,8 @@ describe("the messages", () => {
 
 describe("the write-ahead log", () => {
   function begin() {
-    const [write, reader] = [walWriter(), new WalReader()];
+    const write = walWriter();
+    const reader = new WalReader();
     reader.read([WAL_FILE, ...[1, 2, 3].map((index) => write("Entry", { term: 1, index }))]);
     return { write, reader };
   }

@@ -34,7 +34,11 @@ export function realStoreSuite(
   const unchecked = unfit.filter(({ kind }) => kind !== "sometimes").map(({ id }) => id);
   const mixes = new Map<string, ReturnType<typeof realStoreRuns>>();
   const suite: ReturnType<typeof realStoreSuite> = {
-    ...{ name, summary, schema, simplify, simplifyOperation: simplifyOperation! },
+    name,
+    summary,
+    schema,
+    simplify,
+    simplifyOperation: simplifyOperation!,
     campaign: `The members are ${origin}, and the clients are models. Faults do not include ${UNFIT_FAULTS.join(", ")}. The named scenarios and failures of the models are left out`,
     leftOut: [`${unchecked.length} properties of the model`],
     binaries: { etcd: program.hash },

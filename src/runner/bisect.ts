@@ -70,7 +70,8 @@ async function judgeRuns(
   run: (scenario: Scenario) => Promise<Outcome>,
   { progress, signal }: Session,
 ): Promise<BisectAnswer> {
-  let [held, doubt] = [0, ""];
+  let held = 0;
+  let doubt = "";
   progress.begin(property);
   for (let made = 0; made <= variations && !signal.aborted; made++) {
     const outcome = await run(made === 0 ? scenario : varyScenario(scenario, made - 1));

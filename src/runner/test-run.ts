@@ -35,7 +35,8 @@ import type { WorkerPool } from "./workers/pool.ts";
 const RUN_SECONDS_MAX = 600;
 export const TEST_RUNS = 100;
 /** The budget of a test of a machine, in the steps of its runs and walks, and the most runs that this may give. */
-const [TEST_STEPS, TEST_RUNS_MAX] = [1_700_000, 1000];
+const TEST_STEPS = 1_700_000;
+const TEST_RUNS_MAX = 1000;
 
 /** The runs of a test of a system that soon stops showing anything new. They include one group of walks. */
 const SATURATED_RUNS = 30;
@@ -152,7 +153,8 @@ async function runPlanned(
   base?: Base,
 ): Promise<CampaignResult> {
   const { suite } = planned;
-  const [modules, findings] = [[test.module], loadFindings([suite], test.findings)];
+  const modules = [test.module];
+  const findings = loadFindings([suite], test.findings);
   if (findings.length > 0 && existsSync(test.module)) {
     const result = await withWorkers(1, modules, findings, async (pool) =>
       !hasMocks(test.module) && (await runsAlike(planned, pool))

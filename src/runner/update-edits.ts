@@ -98,7 +98,8 @@ function updateGroup(
   const archived = archivedSource(found);
   if (archived !== undefined) return whyUnfit(id, edits, archived) ?? edits;
   const file = realpathSync(found);
-  const [before, after] = [renames.sources.before(file), renames.sources.after(file)];
+  const before = renames.sources.before(file);
+  const after = renames.sources.after(file);
   const problem = whyUnfit(id, edits, after);
   const mayBeAffected = before !== after || edits.some(({ replace }) => /\b(import|from)\b/.test(replace));
   if (problem === null && (isTouched || !mayBeAffected)) return edits;

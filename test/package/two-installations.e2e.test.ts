@@ -4,7 +4,8 @@ import { expect, test } from "vitest";
 import { InstalledProject } from "../package.ts";
 
 test("the command of another installation reports a violation, or names the command to use", async () => {
-  const [project, other] = [await InstalledProject.create(), await InstalledProject.create()];
+  const project = await InstalledProject.create();
+  const other = await InstalledProject.create();
   // Real installations do not share their schema library.
   const effect = project.at("node_modules/effect");
   const shared = realpathSync(effect);

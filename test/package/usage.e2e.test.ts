@@ -26,8 +26,14 @@ function blocksOf(page: string, language: string): readonly string[] {
 beforeAll(async () => {
   project = await InstalledProject.create(["@types/node"]);
   const compilerOptions = {
-    ...{ strict: true, exactOptionalPropertyTypes: true, skipLibCheck: false, noEmit: true },
-    ...{ module: "nodenext", target: "es2023", types: ["node"], paths: { "@models/*": ["./models/*.ts"] } },
+    strict: true,
+    exactOptionalPropertyTypes: true,
+    skipLibCheck: false,
+    noEmit: true,
+    module: "nodenext",
+    target: "es2023",
+    types: ["node"],
+    paths: { "@models/*": ["./models/*.ts"] },
   };
   project.write("tsconfig.json", JSON.stringify({ compilerOptions, include: ["*.ts", "models"] }));
 });
@@ -92,7 +98,8 @@ test("a seeded bug is planted in the compiled models", () => {
 });
 
 test("a seeded bug can edit a file of `src`, in a run and in its page", () => {
-  const [file, find] = ["src/raft-suites/raft/suite.ts", "export const raftSuite"];
+  const file = "src/raft-suites/raft/suite.ts";
+  const find = "export const raftSuite";
   const edits = [{ file, find, replace: `console.log("The edit applies.");\n${find}` }];
   const about = { id: "U01", title: "It prints", suite: "raft", source: "a test", faults: "none" };
   project.write("scenarios/bugs/U01.yaml", JSON.stringify({ ...about, violates: ["raft/election-safety"], edits }));

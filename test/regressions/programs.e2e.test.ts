@@ -48,14 +48,12 @@ function inTokyo(options) {
 const KINDS = {
   program: () => ({ nodes: 1, faults: [], env, properties: [eventually("shipped", hasShipped)] }),
   cluster: () => ({
-    ...{
-      cluster: { nodes: 1, masters: 1 },
-      campaign: "randomFaults",
-      faults: [],
-      env,
-      chaosMs: 10_000,
-      settleMs: 25_000,
-    },
+    cluster: { nodes: 1, masters: 1 },
+    campaign: "randomFaults",
+    faults: [],
+    env,
+    chaosMs: 10_000,
+    settleMs: 25_000,
     properties: [eventually("shipped", ({ programs }) => hasShipped(programs))],
   }),
 };

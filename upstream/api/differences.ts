@@ -54,7 +54,8 @@ function plain(key: string, value: unknown): unknown {
 }
 
 export function* between(at: string, real: unknown, model: unknown): Generator<Difference> {
-  const [one, other] = [partsOf(real), partsOf(model)];
+  const one = partsOf(real);
+  const other = partsOf(model);
   if (one === null || other === null || Array.isArray(real) !== Array.isArray(model)) {
     if (JSON.stringify(real) !== JSON.stringify(model)) yield { at, real, model };
     return;

@@ -33,10 +33,14 @@ export function startModel(): (request: Request) => Answer {
     },
   });
   return ({ method, path, headers, body }) => {
-    let [status, text] = [0, ""];
+    let status = 0;
+    let text = "";
     let given: Readonly<Record<string, string>> = {};
     const incoming = {
-      ...{ method, url: path, headers, setEncoding() {} },
+      method,
+      url: path,
+      headers,
+      setEncoding() {},
       on(event: "data" | "end", listen: (text: string) => void) {
         if (event === "end" || body !== "") listen(body);
       },

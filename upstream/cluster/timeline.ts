@@ -82,7 +82,8 @@ function alone(one: Changes, other: Changes, end: number, isSo: (value: number) 
   const times = spansOf(one, end, isSo).flatMap((span) =>
     gaps.map((gap) => {
       // Before the beginning and after the end, values are as they are there.
-      const [from, to] = [gap.from === 0 ? -end : gap.from, gap.to === end ? 2 * end : gap.to];
+      const from = gap.from === 0 ? -end : gap.from;
+      const to = gap.to === end ? 2 * end : gap.to;
       const deepest = Math.min(span.to, Math.max(span.from, (from + to) / 2));
       return Math.min(deepest - from, to - deepest, span.to - span.from);
     }),

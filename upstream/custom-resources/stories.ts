@@ -31,7 +31,9 @@ function kindOf(kind: string) {
     crd: `${DEFINITIONS}/${plural}.example.com`,
     at: (name: string, rest = "") => `/apis/example.com/${name}/namespaces/default/${plural}${rest}`,
     one: (name: string, own: string, fields: object = {}, metadata: object = {}) => ({
-      ...{ apiVersion: `example.com/${name}`, kind, metadata: { name: own, ...metadata } },
+      apiVersion: `example.com/${name}`,
+      kind,
+      metadata: { name: own, ...metadata },
       ...fields,
     }),
   };
@@ -176,7 +178,8 @@ function ratcheting(): readonly Probe[] {
 }
 
 function conflicts(): readonly Probe[] {
-  const [first, second] = [kindOf("First"), kindOf("Second")];
+  const first = kindOf("First");
+  const second = kindOf("Second");
   return story("names", [
     ["define", "POST", DEFINITIONS, definition("First", [version("v1", FREE)], { names: { shortNames: ["x", "y"] } })],
     [

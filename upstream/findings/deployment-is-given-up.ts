@@ -8,7 +8,8 @@ import { ControlPlane } from "../control-plane.ts";
 const controlPlane = new ControlPlane(process.argv[2]!);
 
 async function refuseFor(name: string, seconds: number): Promise<void> {
-  const [quotas, apps] = [`/api/v1/namespaces/${name}/resourcequotas`, `/apis/apps/v1/namespaces/${name}`];
+  const quotas = `/api/v1/namespaces/${name}/resourcequotas`;
+  const apps = `/apis/apps/v1/namespaces/${name}`;
   const labels = { app: name };
   const template = { metadata: { labels }, spec: { containers: [{ name: "main", image: "app" }] } };
   await controlPlane.send("POST", "/api/v1/namespaces", { metadata: { name } });

@@ -3,7 +3,8 @@ import { type ClientHttp2Session, connect } from "node:http2";
 import protobuf from "protobufjs";
 import { ControlPlane } from "../control-plane.ts";
 
-const [WRITERS, STREAMS] = [8, 8];
+const WRITERS = 8;
+const STREAMS = 8;
 export const WATCHES_PER_STREAM = 20;
 const PREFIX_BYTES = 5;
 export const key = Buffer.from("k");
@@ -67,7 +68,8 @@ export async function watchBusyKey(watchOnce: (session: ClientHttp2Session) => P
   try {
     const session = connect(await plane.startEtcd({ "unsafe-no-fsync": "false" }));
     const endMs = performance.now() + 1000 * Number(process.argv[3] ?? 60);
-    let [watches, isWatching] = [0, true];
+    let watches = 0;
+    let isWatching = true;
     const put = async () => {
       for await (const _ of call(session, "KV/Put", { key }));
     };

@@ -7,7 +7,9 @@ import { once } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
 import { call, findRoles, type Member, plane, startCluster } from "./etcd-cluster.ts";
 
-const [TTL_SECONDS, TRIES, STEP_MS] = [5, 5, 150];
+const TTL_SECONDS = 5;
+const TRIES = 5;
+const STEP_MS = 150;
 const key = btoa("leased");
 const OTHER_PUT = { key: btoa("other") };
 

@@ -8,7 +8,8 @@ import { until } from "../control-plane.ts";
 import { call, findRoles, logOf, type Member, plane, startCluster } from "./etcd-cluster.ts";
 
 /** A leader sends up to 512 messages ahead, and trims its log every 100 entries. */
-const [FEW_PUTS, MANY_PUTS] = [10, 800];
+const FEW_PUTS = 10;
+const MANY_PUTS = 800;
 
 async function put(member: Member, key: string, times = 1): Promise<number> {
   let revision = 0;

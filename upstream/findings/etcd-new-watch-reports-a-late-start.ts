@@ -5,7 +5,8 @@
  */
 import { call, key, WATCHES_PER_STREAM, watchBusyKey } from "./etcd-busy-key.ts";
 
-let [at, below] = [0, 0];
+let at = 0;
+let below = 0;
 const watches = await watchBusyKey(async (session) => {
   const confirmedAt = new Map<number, number>();
   const served = new Set<number>();
@@ -14,7 +15,8 @@ const watches = await watchBusyKey(async (session) => {
     if (created) confirmedAt.set(watchId, header.revision);
     if (events.length === 0 || served.has(watchId)) continue;
     served.add(watchId);
-    const [confirmed, first] = [confirmedAt.get(watchId)!, events[0]!.kv.modRevision];
+    const confirmed = confirmedAt.get(watchId)!;
+    const first = events[0]!.kv.modRevision;
     if (first === confirmed) at++;
     if (first < confirmed) below++;
     if (first <= confirmed)

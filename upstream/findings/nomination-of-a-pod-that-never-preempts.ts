@@ -51,7 +51,8 @@ async function placeSmallPod(pool: string): Promise<void> {
     spec: { nodeSelector: { pool }, containers: containers("1") },
   });
   await sleep(15_000);
-  const [large, { spec, status }] = [await read(pool), await read(name)];
+  const large = await read(pool);
+  const { spec, status } = await read(name);
   console.log(`${pool}: nominated for ${large.status?.nominatedNodeName ?? "no node"}`);
   console.log(`${name}: ${spec.nodeName === undefined ? status?.conditions?.[0]?.message : "bound"}`);
 }

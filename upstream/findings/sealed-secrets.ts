@@ -26,7 +26,8 @@ let failing: string | null = null;
 let gap: Promise<void> | null = null;
 /** How long the watches of SealedSecrets are silent after a failed request. */
 let lagMs = 0;
-const [watches, sealedWatches] = [new Set<ServerResponse>(), new Set<ServerResponse>()];
+const watches = new Set<ServerResponse>();
+const sealedWatches = new Set<ServerResponse>();
 
 const proxy = createServer(async (request, response) => {
   const { method = "GET", url: path = "" } = request;
@@ -54,7 +55,9 @@ const proxy = createServer(async (request, response) => {
 
 const create = (name: string) =>
   controlPlane.send("POST", SEALED, {
-    ...{ apiVersion: "bitnami.com/v1alpha1", kind: "SealedSecret", metadata: { name } },
+    apiVersion: "bitnami.com/v1alpha1",
+    kind: "SealedSecret",
+    metadata: { name },
     spec: { encryptedData: {}, template: { data: { a: "1" } } },
   });
 

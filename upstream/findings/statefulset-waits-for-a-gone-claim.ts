@@ -17,7 +17,9 @@ async function scaleDownAndUp(name: string, isEarly: boolean): Promise<void> {
   const template = { metadata: { labels }, spec: { nodeName: "node-1", containers: [{ name: "main", image: "app" }] } };
   const claim = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } };
   const spec = {
-    ...{ replicas: 1, selector: { matchLabels: labels }, template },
+    replicas: 1,
+    selector: { matchLabels: labels },
+    template,
     persistentVolumeClaimRetentionPolicy: { whenScaled: "Delete" },
     volumeClaimTemplates: [{ metadata: { name: "data", finalizers: ["example.com/hold"] }, spec: claim }],
   };

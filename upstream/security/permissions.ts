@@ -286,7 +286,8 @@ function* tokens(): Steps {
     [{}, `${TEAM}/serviceaccounts/robot`],
   ] as const) {
     // The real server remembers a token that it has accepted for ten seconds, so each is used once.
-    const [first, second] = [(yield issue(spec)).status.token, (yield issue(spec)).status.token];
+    const first = (yield issue(spec)).status.token;
+    const second = (yield issue(spec)).status.token;
     yield whoAmI({ authorization: `Bearer ${first}` });
     yield { method: "DELETE", path };
     yield review(second);

@@ -1,6 +1,7 @@
 import * as Y from "yjs";
 
-const [a, b] = [new Y.Doc(), new Y.Doc()];
+const a = new Y.Doc();
+const b = new Y.Doc();
 a.getText("t").insert(0, "hello");
 b.getText("t").insert(0, "world ");
 Y.applyUpdate(a, Y.encodeStateAsUpdate(b));

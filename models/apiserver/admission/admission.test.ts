@@ -130,7 +130,8 @@ describe("pods", () => {
   });
 
   test("without a class get the default one", () => {
-    const [low, middle] = [classOf("low", 5, { globalDefault: true }), classOf("middle", 50, { globalDefault: true })];
+    const low = classOf("low", 5, { globalDefault: true });
+    const middle = classOf("middle", 50, { globalDefault: true });
     expect((create(admin(middle, low), bare) as Pod).spec).toMatchObject({ priorityClassName: "low", priority: 5 });
     expect(create(admin(low), middle)).toBe(
       'priorityclasses.scheduling.k8s.io "middle" is forbidden: PriorityClass low is already marked as default. Only one default can exist',

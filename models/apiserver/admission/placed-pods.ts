@@ -37,7 +37,8 @@ export const podResizeValidator: AdmissionPlugin = {
         `pod resize is only supported on linux nodes, node "${nodeName}" is "${os}"`,
         "UnsupportedPlatform",
       );
-    const [wanted, room] = [podRequests(pod), requestsOfList(node.status?.allocatable)];
+    const wanted = podRequests(pod);
+    const room = requestsOfList(node.status?.allocatable);
     const lacking = ["cpu", "memory"]
       .filter((name) => requestOf(wanted, name) > requestOf(room, name))
       .map((name) => `${name}, requested: ${requestOf(wanted, name)}, allocatable: ${requestOf(room, name)}`);

@@ -72,11 +72,9 @@ export function chargeOf(
   if (exceeded.length > 0) {
     const list = (amount: (name: string) => number) =>
       exceeded.map((name) => `${name}=${quantityOf(name, amount(name))}`).join(",");
-    const [requested, inUse, limited] = [
-      list(added),
-      list((name) => amountOf(name, used[name]!)),
-      list((name) => amountOf(name, hard[name]!)),
-    ];
+    const requested = list(added);
+    const inUse = list((name) => amountOf(name, used[name]!));
+    const limited = list((name) => amountOf(name, hard[name]!));
     return `exceeded quota: ${quotaName}, requested: ${requested}, used: ${inUse}, limited: ${limited}`;
   }
   return { ...used, ...Object.fromEntries(asked.map((name) => [name, quantityOf(name, sum(name))])) };

@@ -209,7 +209,8 @@ describe("what a service takes and gives back", () => {
 
   test("a port that two services have stays taken when one of them is deleted (kubernetes#64466)", () => {
     const ports = [{ port: 80, protocol: "TCP" as const, nodePort: 30_080 }];
-    const [one, two] = [service("a", { type: "NodePort", ports }), service("b", { type: "NodePort", ports })];
+    const one = service("a", { type: "NodePort", ports });
+    const two = service("b", { type: "NodePort", ports });
     expect(planOfDelete(one, [one, two]).after).toEqual([]);
     expect(planOfDelete(one, [one]).after).toMatchObject([{ give: ["30080"] }]);
   });
@@ -325,11 +326,9 @@ describe("repair", () => {
   });
 
   test("addresses of services become allocated; one that two services have is reported", () => {
-    const [one, two, far] = [
-      service("a", { clusterIP: "10.96.0.5" }),
-      service("b", { clusterIP: "10.96.0.5" }),
-      service("c", { clusterIP: "10.200.0.5" }),
-    ];
+    const one = service("a", { clusterIP: "10.96.0.5" });
+    const two = service("b", { clusterIP: "10.96.0.5" });
+    const far = service("c", { clusterIP: "10.200.0.5" });
     const empty = RANGES.serviceips;
     const { range, problems } = repaired(empty, empty, [one!, two!, far!], emptyOrderedMap());
     expect(takenIn(range)).toEqual(["10.96.0.5"]);

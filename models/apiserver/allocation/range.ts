@@ -93,7 +93,8 @@ export function ipRange(cidr: string): Range {
 export function portRange(text: string): Range | null {
   const match = /^(\d{1,5})-(\d{1,5})$/.exec(text);
   if (match === null) return null;
-  const [base, last] = [Number(match[1]), Number(match[2])];
+  const base = Number(match[1]);
+  const last = Number(match[2]);
   if (base > last || last > 65_535) return null;
   const size = last - base + 1;
   return {

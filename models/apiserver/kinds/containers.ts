@@ -135,7 +135,8 @@ export function validateEphemeralContainers(containers: Place, around: Surroundi
 function validateResizePolicy(policies: Place, { spec }: Surroundings): void {
   const seen = new Set<string>();
   for (const policy of policies.items) {
-    const [name, restart] = [policy.at("resourceName"), policy.at("restartPolicy").shownAt(policies.path)];
+    const name = policy.at("resourceName");
+    const restart = policy.at("restartPolicy").shownAt(policies.path);
     policy.addTo(seen, name.text);
     name.shownAt(policies.path).requireOneOf(["cpu", "memory"]);
     restart.requireOneOf(["NotRequired", "RestartContainer"]);
@@ -162,7 +163,8 @@ function validateClaims(container: Place, { spec }: Surroundings): void {
     .toSorted();
   const used: (readonly [name: string, request: string])[] = [];
   for (const claim of container.at("resources").at("claims").items) {
-    const [name, request] = [claim.at("name").text, claim.at("request").text];
+    const name = claim.at("name").text;
+    const request = claim.at("request").text;
     if (!claim.at("name").shownAt(claim.path).require()) continue;
     claim.at("request").checkUnlessEmpty(dnsLabel);
     if (used.some(([other, part]) => other === name && (part === request || part === "" || request === "")))
@@ -238,7 +240,8 @@ function validateMounts(container: Place, around: Surroundings): void {
   const mounts = container.at("volumeMounts");
   const paths = new Set<string>();
   for (const mount of mounts.items) {
-    const [name, path] = [mount.at("name"), mount.at("mountPath")];
+    const name = mount.at("name");
+    const path = mount.at("mountPath");
     name.require();
     if (around.volumes?.has(name.text) === false) name.errors.push(notFound(name.path, name.text));
     path.require();
@@ -262,7 +265,8 @@ function validateMountOptions(mount: Place, mounts: Place, container: Place): vo
   option("subPathExpr").check(descendingPath);
   if (!option("subPath").isEmpty && !option("subPathExpr").isEmpty)
     mount.at("subPathExpr").invalid("subPathExpr and subPath are mutually exclusive");
-  const [propagation, recursive] = [option("mountPropagation"), option("recursiveReadOnly")];
+  const propagation = option("mountPropagation");
+  const recursive = option("recursiveReadOnly");
   propagation.oneOf(["Bidirectional", "HostToContainer", "None"]);
   if (propagation.text === "Bidirectional" && container.at("securityContext").at("privileged").value !== true)
     propagation.forbid("Bidirectional mount propagation is available only to privileged containers");
@@ -278,9 +282,11 @@ function validateMountOptions(mount: Place, mounts: Place, container: Place): vo
  * (ValidateVolumeDevices).
  */
 function validateDevices(container: Place, { volumes, spec }: Surroundings): void {
-  const [names, paths] = [new Set<string>(), new Set<string>()];
+  const names = new Set<string>();
+  const paths = new Set<string>();
   for (const device of container.at("volumeDevices").items) {
-    const [name, path] = [device.at("name"), device.at("devicePath")];
+    const name = device.at("name");
+    const path = device.at("devicePath");
     if (name.require() && names.has(name.text)) name.invalid("must be unique");
     const volume = spec?.volumes?.find((one) => one.name === name.text);
     if (volumes?.has(name.text) === false) name.errors.push(notFound(name.path, name.text));

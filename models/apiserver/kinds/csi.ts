@@ -44,11 +44,9 @@ export const CSI_DRIVER: KindRules = {
   validate(driver, errors) {
     const spec = top(driver, errors).at("spec");
     spec.at("fsGroupPolicy").oneOf(["File", "None", "ReadWriteOnceWithFSType"]);
-    const [tokens, modes, inSecrets] = [
-      spec.at("tokenRequests"),
-      spec.at("volumeLifecycleModes"),
-      spec.at("serviceAccountTokenInSecrets"),
-    ];
+    const tokens = spec.at("tokenRequests");
+    const modes = spec.at("volumeLifecycleModes");
+    const inSecrets = spec.at("serviceAccountTokenInSecrets");
     tokens.unique("audience");
     for (const token of tokens.items) validateTokenLifetime(token.at("expirationSeconds"));
     for (const mode of modes.items) mode.shownAt(modes.path).oneOf(["Persistent", "Ephemeral"]);
@@ -125,7 +123,8 @@ export const VOLUME_ATTACHMENT: KindRules = {
     const spec = top(attachment, errors).at("spec");
     validateDriverName(spec.at("attacher"));
     const source = spec.at("source");
-    const [name, inline] = [source.at("persistentVolumeName"), source.at("inlineVolumeSpec")];
+    const name = source.at("persistentVolumeName");
+    const inline = source.at("inlineVolumeSpec");
     const exactlyOne = "must specify exactly one of inlineVolumeSpec and persistentVolumeName";
     if (name.isSet && inline.isSet) source.forbid(exactlyOne);
     else if (name.isSet) name.require("must specify non empty persistentVolumeName");
@@ -154,7 +153,8 @@ function validateInlineVolume(spec: Place): void {
     spec.at(name).forbid(`may not be specified ${context}`);
   if (!spec.at("csi").isSet) spec.at("csi").missing(`has to be specified ${context}`);
   validateAccess(spec);
-  const [policy, mode] = [spec.at("persistentVolumeReclaimPolicy"), spec.at("volumeMode")];
+  const policy = spec.at("persistentVolumeReclaimPolicy");
+  const mode = spec.at("volumeMode");
   if (policy.isSet && policy.text !== "Retain") policy.forbid(`may only be Retain ${context}`);
   if (mode.isSet && mode.text !== "Filesystem")
     mode.forbid(`may not specify volumeMode other than Filesystem ${context}`);

@@ -78,7 +78,9 @@ export const ENDPOINT_SLICE: KindRules<EndpointSlice> = {
 
 /** Checks the endpoints and the ports, and limits their number (ValidateEndpointSlice). */
 function validateSlice(slice: Place): void {
-  const [type, ports, endpoints] = [slice.at("addressType"), slice.at("ports"), slice.at("endpoints")];
+  const type = slice.at("addressType");
+  const ports = slice.at("ports");
+  const endpoints = slice.at("endpoints");
   type.requireOneOf(["FQDN", "IPv4", "IPv6"]);
   if (ports.maxItems(20_000)) ports.unique("name");
   for (const port of ports.items) {

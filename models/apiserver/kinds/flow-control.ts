@@ -44,7 +44,8 @@ export const FLOW_SCHEMA: KindRules = {
  * (ValidateFlowSchemaPolicyRulesWithSubjects).
  */
 function validateRule(rule: Place): void {
-  const [resources, others] = [rule.at("resourceRules"), rule.at("nonResourceRules")];
+  const resources = rule.at("resourceRules");
+  const others = rule.at("nonResourceRules");
   rule.at("subjects").require("subjects must contain at least one value");
   rule.at("subjects").items.forEach(validateSubject);
   if (resources.isEmpty && others.isEmpty)
@@ -147,7 +148,9 @@ export const PRIORITY_LEVEL: KindRules = {
   },
   validate(level, errors) {
     const spec = top(level, errors).at("spec");
-    const [type, limited, exempt] = [spec.at("type"), spec.at("limited"), spec.at("exempt")];
+    const type = spec.at("type");
+    const limited = spec.at("limited");
+    const exempt = spec.at("exempt");
     if ((level.metadata.name === "exempt") !== (type.text === "Exempt"))
       type.invalid("must be 'Exempt' if and only if `name` is 'exempt'");
     type.requireOneOf(["Exempt", "Limited"]);
@@ -179,7 +182,8 @@ const HASH_BITS = 60;
 function validateLimited(limited: Place): void {
   validateShares(limited);
   limited.at("borrowingLimitPercent").atLeast(0, "if specified, must be a non-negative integer");
-  const [type, queuing] = [limited.at("limitResponse").at("type"), limited.at("limitResponse").at("queuing")];
+  const type = limited.at("limitResponse").at("type");
+  const queuing = limited.at("limitResponse").at("queuing");
   type.requireOneOf(["Queue", "Reject"]);
   if (type.text === "Reject" && queuing.isSet)
     queuing.forbid("must be nil if limited.limitResponse.type is not Limited");
@@ -188,7 +192,8 @@ function validateLimited(limited: Place): void {
     queuing.missing("must not be empty if limited.limitResponse.type is Limited");
     return;
   }
-  const [queues, hand] = [queuing.at("queues"), queuing.at("handSize")];
+  const queues = queuing.at("queues");
+  const hand = queuing.at("handSize");
   for (const number of [queuing.at("queueLengthLimit"), queues, hand]) number.positive("must be positive");
   if (queues.number > 10_000_000) queues.invalid("must not be greater than 10000000");
   if (hand.number <= 0) return;

@@ -123,11 +123,9 @@ function validateMetric(metric: Place): void {
 
 function validateSource(source: Place, kind: string): void {
   const target = source.at("target");
-  const [value, average, utilization] = [
-    target.at("value"),
-    target.at("averageValue"),
-    target.at("averageUtilization"),
-  ];
+  const value = target.at("value");
+  const average = target.at("averageValue");
+  const utilization = target.at("averageUtilization");
   target.at("type").require("must specify a metric target type");
   if (!["Utilization", "Value", "AverageValue"].includes(target.at("type").text))
     target.at("type").invalid("must be either Utilization, Value, or AverageValue");

@@ -121,7 +121,8 @@ export function validateSuccessPolicy(
  * (validateIndexesFormat).
  */
 export function countIndexes(text: string, completions: number): number | string {
-  let [total, before] = [0, -1];
+  let total = 0;
+  let before = -1;
   for (const part of text === "" ? [] : text.split(",")) {
     const limits = part.split("-");
     if (limits.length > 2)

@@ -55,7 +55,8 @@ function policyDefaults(spec: Fields): Fields {
  * (ValidateNetworkPolicyPort).
  */
 function validatePolicyPort(rule: Place): void {
-  const [port, end] = [rule.at("port"), rule.at("endPort")];
+  const port = rule.at("port");
+  const end = rule.at("endPort");
   rule.at("protocol").oneOf(["TCP", "UDP", "SCTP"]);
   if (port.isSet) validatePortAt(port);
   if (!end.isSet) return;
@@ -99,7 +100,8 @@ export const INGRESS_CLASS: KindRules = {
     const parameters = spec.at("parameters");
     if (!parameters.isSet) return;
     validateReference(parameters);
-    const [scope, namespace] = [parameters.at("scope"), parameters.at("namespace")];
+    const scope = parameters.at("scope");
+    const namespace = parameters.at("namespace");
     scope.oneOf(["Cluster", "Namespace"]);
     const why = `\`parameters.scope\` is set to '${scope.text}'`;
     if (scope.text === "Cluster" && namespace.isSet) namespace.forbid(why);
@@ -139,7 +141,8 @@ export const SERVICE_CIDR: KindRules = {
   },
   // A block of the other family can be added.
   validateUpdate(object, old, errors) {
-    const [cidrs, before] = [top(object, errors).at("spec").at("cidrs"), top(old).at("spec").at("cidrs").items];
+    const cidrs = top(object, errors).at("spec").at("cidrs");
+    const before = top(old).at("spec").at("cidrs").items;
     if (cidrs.texts.length < before.length || cidrs.texts.length > 2) cidrs.invalid(IMMUTABLE, cidrs.value ?? null);
     else before.forEach((cidr, index) => void cidrs.items[index]!.immutable(cidr));
   },

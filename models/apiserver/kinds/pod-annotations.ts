@@ -66,8 +66,10 @@ export function validateProfilesAgree(annotations: Place, spec: Place): void {
   const ofPod = spec.at("securityContext");
   agree(POD_SECCOMP_ANNOTATION, ofPod.at("seccompProfile"), ofPod.at("seccompProfile").value, "seccomp");
   for (const container of containersAt(spec)) {
-    const [name, context] = [container.at("name").text, container.at("securityContext")];
-    const [seccomp, appArmor] = [context.at("seccompProfile"), context.at("appArmorProfile")];
+    const name = container.at("name").text;
+    const context = container.at("securityContext");
+    const seccomp = context.at("seccompProfile");
+    const appArmor = context.at("appArmorProfile");
     agree(CONTAINER_SECCOMP_ANNOTATION_PREFIX + name, seccomp, seccomp.value, "seccomp");
     agree(APPARMOR_ANNOTATION_PREFIX + name, appArmor, appArmor.value ?? ofPod.at("appArmorProfile").value, "apparmor");
   }

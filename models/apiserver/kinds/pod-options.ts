@@ -36,7 +36,8 @@ function validateDns(config: Place, isNeeded: boolean): void {
     if (isNeeded) config.missing("must provide `dnsConfig` when `dnsPolicy` is None");
     return;
   }
-  const [servers, searches] = [config.at("nameservers"), config.at("searches")];
+  const servers = config.at("nameservers");
+  const searches = config.at("searches");
   if (isNeeded && !servers.require("must provide at least one DNS nameserver when `dnsPolicy` is None")) return;
   if (servers.texts.length > 3) servers.invalid("must not have more than 3 nameservers");
   for (const server of servers.items) server.check(ipAddress);

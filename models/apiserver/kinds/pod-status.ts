@@ -28,7 +28,8 @@ export function withKeptStatus(pod: Pod, old: Pod): Pod {
 const NOT_NEGATIVE = "must be a non-negative integer";
 
 export function validateSentPodStatus(pod: Pod, old: Pod, errors: Errors): void {
-  const [status, before] = [top(pod, errors).at("status"), top(old).at("status")];
+  const status = top(pod, errors).at("status");
+  const before = top(old).at("status");
   for (const condition of status.at("conditions").items) {
     condition.at("observedGeneration").atLeast(0, NOT_NEGATIVE);
     condition.at("type", "Type").check(qualifiedName);

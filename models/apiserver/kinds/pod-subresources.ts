@@ -103,7 +103,8 @@ function validateResize(pod: Pod, old: Pod, errors: Errors): void {
   if (running !== undefined && !("resources" in running)) errors.push(forbidden("spec", NO_RESIZE_SUPPORT));
   validateChange(pod.spec.resources, old.spec.resources, "spec.resources", errors);
   for (const list of LISTS) {
-    const [now, before] = [pod.spec[list] ?? [], old.spec[list] ?? []];
+    const now = pod.spec[list] ?? [];
+    const before = old.spec[list] ?? [];
     if (now.length !== before.length)
       errors.push(forbidden(`spec.${list}`, `${list} may not be added or removed on resize`));
     else
@@ -123,7 +124,8 @@ function validateChange(
   errors: Errors,
 ): void {
   for (const list of ["requests", "limits"] as const) {
-    const [after, before] = [now?.[list] ?? {}, old?.[list] ?? {}];
+    const after = now?.[list] ?? {};
+    const before = old?.[list] ?? {};
     if (Object.keys(before).some((name) => !(name in after)))
       errors.push(forbidden(`${field}.${list}`, `resource ${list} cannot be removed`));
     if (!deepEqual(taking(after, before, ["cpu", "memory"]), before))

@@ -80,6 +80,7 @@ export function validateCounts(
 ): void {
   const counts = new Place(status, "status", errors);
   for (const [name, { value }] of counts.entries) if (typeof value === "number") counts.at(name).atLeast(0);
-  const [now, before] = [counts.at("collisionCount"), top(old).at("status").at("collisionCount")];
+  const now = counts.at("collisionCount");
+  const before = top(old).at("status").at("collisionCount");
   if (before.isSet && (!now.isSet || now.number < before.number)) now.invalid("cannot be decremented", now.number);
 }

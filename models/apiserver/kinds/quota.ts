@@ -44,7 +44,8 @@ export const RESOURCE_QUOTA: KindRules<ResourceQuota> = {
     validateScopeSelector(new Place(spec, "spec", errors).at("scopeSelector").at("matchExpressions"), names);
   },
   validateUpdate: ({ spec }, old, errors) => {
-    const [scopes, before] = [spec?.scopes ?? [], old.spec?.scopes ?? []];
+    const scopes = spec?.scopes ?? [];
+    const before = old.spec?.scopes ?? [];
     if (scopes.some((scope) => !before.includes(scope)) || before.some((scope) => !scopes.includes(scope)))
       errors.push(invalid("spec.scopes", spec?.scopes, IMMUTABLE));
   },
@@ -184,7 +185,8 @@ function validateItem(item: LimitRangeItem, field: string, errors: Errors): void
   for (const [name, ratio] of Object.entries(item.maxLimitRequestRatio ?? {})) {
     const at = `${field}.maxLimitRequestRatio[${name}]`;
     if (milliValue(ratio) < 1000) errors.push(invalid(at, String(ratio), `ratio ${ratio} is less than 1`));
-    const [least, most] = [item.min?.[name], item.max?.[name]];
+    const least = item.min?.[name];
+    const most = item.max?.[name];
     const widest = least === undefined || most === undefined ? Number.NaN : milliValue(most) / milliValue(least);
     if (milliValue(ratio) / 1000 > widest)
       errors.push(invalid(at, String(ratio), `ratio ${ratio} is greater than max/min = ${widest.toFixed(6)}`));

@@ -56,7 +56,8 @@ function validateProfile(
   check: (name: string) => readonly string[],
 ): void {
   if (!profile.isSet) return;
-  const [type, name] = [profile.at("type"), profile.at("localhostProfile")];
+  const type = profile.at("type");
+  const name = profile.at("localhostProfile");
   type.requireOneOf(PROFILE_TYPES, `type is required when ${field} is set`);
   const isSeccomp = what === "seccomp";
   if (type.text !== "Localhost") {

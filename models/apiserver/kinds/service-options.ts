@@ -65,12 +65,10 @@ export function validateSentService(service: Place, old: Service | null): void {
  * (ValidateServiceClusterIPsRelatedFields; service/storage, initIPFamilies).
  */
 function validateFamilies(spec: Place): void {
-  const [address, addresses, families, policy] = [
-    spec.at("clusterIP"),
-    spec.at("clusterIPs"),
-    spec.at("ipFamilies"),
-    spec.at("ipFamilyPolicy"),
-  ];
+  const address = spec.at("clusterIP");
+  const addresses = spec.at("clusterIPs");
+  const families = spec.at("ipFamilies");
+  const policy = spec.at("ipFamilyPolicy");
   if (address.isEmpty && !addresses.isEmpty) addresses.invalid("must be empty when `clusterIP` is not specified");
   else if (!addresses.isEmpty && addresses.texts[0] !== address.text)
     addresses.invalid("first value must match `clusterIP`");

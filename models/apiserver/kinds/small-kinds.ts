@@ -61,7 +61,8 @@ function eventFields(event: Event): Readonly<Record<string, string>> {
 function validateEvent(object: Event, errors: Errors): void {
   const event = top(object, errors);
   const isNewer = event.at("eventTime").isSet;
-  const [namespace, own] = [event.at("involvedObject").at("namespace"), object.metadata.namespace];
+  const namespace = event.at("involvedObject").at("namespace");
+  const own = object.metadata.namespace;
   if (namespace.isEmpty ? own !== "default" && !(isNewer && own === "kube-system") : !isNewer && namespace.text !== own)
     namespace.invalid("does not match event.namespace");
   if (!isNewer) return;
@@ -128,10 +129,8 @@ export const RUNTIME_CLASS: KindRules = {
       "overhead",
       errors,
     );
-    const [selector, tolerations] = [
-      runtime.at("scheduling").at("nodeSelector"),
-      runtime.at("scheduling").at("tolerations"),
-    ];
+    const selector = runtime.at("scheduling").at("nodeSelector");
+    const tolerations = runtime.at("scheduling").at("tolerations");
     validateLabels(selector.value as StringMap | undefined, selector.path, errors);
     validateTolerations((tolerations.value ?? []) as readonly Toleration[], tolerations.path, errors);
     const seen = new Set<string>();

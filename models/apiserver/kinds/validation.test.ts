@@ -732,7 +732,8 @@ describe("services, storage, nodes and classes", () => {
       strategyOf(job)
         .validateStatusUpdate(of(status), of(old))
         .map(({ field, message }) => `${field}: ${message}`);
-    const [startTime, completionTime] = ["2026-01-01T00:00:00Z", "2026-01-01T00:01:00Z"];
+    const startTime = "2026-01-01T00:00:00Z";
+    const completionTime = "2026-01-01T00:01:00Z";
     const conditions = ["SuccessCriteriaMet", "Complete"].map((type) => ({ type, status: "True" }));
     const done = { conditions, startTime, completionTime, succeeded: 1 };
     expect(told(done, { startTime, active: 1 })).toEqual([]);

@@ -158,7 +158,8 @@ function validateFiles(source: Place, name: string): void {
  */
 function validateDownwardFile(file: Place): void {
   file.at("path").requireValid(filePath);
-  const [field, resource] = [file.at("fieldRef"), file.at("resourceFieldRef")];
+  const field = file.at("fieldRef");
+  const resource = file.at("resourceFieldRef");
   if (field.isSet) validateFieldSelector(field, OF_FILES);
   else if (resource.isSet) validateResourceSelector(resource, true);
   else file.missing("one of fieldRef and resourceFieldRef is required");
@@ -220,7 +221,9 @@ function validateIscsi(source: Place, isPersistent: boolean): void {
 }
 
 function validateFibreChannel(source: Place): void {
-  const [targets, ids, lun] = [source.at("targetWWNs"), source.at("wwids"), source.at("lun")];
+  const targets = source.at("targetWWNs");
+  const ids = source.at("wwids");
+  const lun = source.at("lun");
   if (ids.isEmpty) targets.require("must specify either targetWWNs or wwids, but not both");
   if (targets.isEmpty) return;
   if (!ids.isEmpty) targets.invalid("targetWWNs and wwids can not be specified simultaneously");

@@ -8,7 +8,8 @@ export function renderEffect(effect: Effect<ClientTypes>): string {
     case "send":
       return `send ${effect.to} ${renderMessage(effect.message)}`;
     case "setTimer": {
-      const [min, max] = [effect.minUs / 1000, effect.maxUs / 1000];
+      const min = effect.minUs / 1000;
+      const max = effect.maxUs / 1000;
       return `set ${effect.name} ${min === max ? min : `${min}..${max}`} ms`;
     }
     case "cancelTimer":

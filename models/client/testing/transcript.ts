@@ -107,7 +107,8 @@ function requestOf(session: number, [kind, ...words]: readonly string[]): Client
       return { kind, session, queue: first };
     case "lock": {
       const proclaim = option(words, "proclaim", "");
-      const [ttlUs, holdUs] = [us("ttl", "3000"), us("hold", "5000")];
+      const ttlUs = us("ttl", "3000");
+      const holdUs = us("hold", "5000");
       return { kind, session, name: first, ttlUs, holdUs, proclaim: proclaim === "" ? null : proclaim };
     }
     case "leaseHold": {

@@ -427,7 +427,8 @@ describe("trouble", () => {
 test("a pod that is being deleted is replaced as soon as it has ended", () => {
   const harness = createHarness(1);
   settle(harness);
-  const [key, now] = [keyOf(podsOf(harness)[0]!), timeOf(harness.wall)];
+  const key = keyOf(podsOf(harness)[0]!);
+  const now = timeOf(harness.wall);
   harness.api.edit<Pod>("pods", key, (pod) => withMeta(pod, { deletionTimestamp: now }));
   harness.settle();
   expect(harness.api.list("pods")).toHaveLength(1);

@@ -191,7 +191,10 @@ function metricsOf(
   current: number,
 ): Found {
   const metrics: Found["metrics"][number][] = [];
-  let [replicas, name, reason, message] = [0, "", "", ""];
+  let replicas = 0;
+  let name = "";
+  let reason = "";
+  let message = "";
   for (const spec of autoscaler.spec.metrics ?? []) {
     const source = spec.resource ?? spec.containerResource;
     const container = spec.containerResource?.container ?? "";
@@ -247,7 +250,8 @@ function scaled(
     const change = { replicas: Math.abs(to - from), at: turn.now };
     // No policy has a period of more than half an hour (autoscaling/validation, MaxPeriodSeconds).
     const recent = (samples: History["ups"]) => samples.filter(({ at }) => at > turn.now - 1_800_000_000);
-    const [ups, downs] = [recent(history.ups), recent(history.downs)];
+    const ups = recent(history.ups);
+    const downs = recent(history.downs);
     const next = to > from ? { ups: [...ups, change], downs } : { ups, downs: [...downs, change] };
     turn.state = mapSet(turn.state, key, { ...history, ...next });
   }

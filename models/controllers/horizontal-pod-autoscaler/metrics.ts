@@ -87,7 +87,8 @@ function isWithin({ config }: AutoscalerTurn, { autoscaler }: Question, ratio: n
  * (GetResourceUtilizationRatio, GetMetricUsageRatio).
  */
 function ratioOf(used: ReadonlyMap<string, number>, requests: ReadonlyMap<string, number>, target: MetricTarget) {
-  let [total, requested] = [0, 0];
+  let total = 0;
+  let requested = 0;
   for (const [name, amount] of used) {
     total += amount;
     requested += requests.get(name) ?? 0;

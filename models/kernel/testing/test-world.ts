@@ -67,7 +67,9 @@ export class TestWorld<T extends MachineTypes> {
 
   /** Starts a process from its disk. */
   restart(id: ProcessId): void {
-    const [durable, config, clock] = [this.disks.get(id)!, this.configs.get(id)!, this.clock()];
+    const durable = this.disks.get(id)!;
+    const config = this.configs.get(id)!;
+    const clock = this.clock();
     if (this.lives !== null) {
       const life: Life<T> = { member: id, durable, config, clock, inputs: [] };
       this.lives.push(life);

@@ -81,7 +81,8 @@ function entryOf({ manager, operation, apiVersion, subresource, time, fields }: 
  */
 function inOrder(one: Manager, two: Manager): number {
   for (const key of ["operation", "time", "manager", "apiVersion", "subresource"] as const) {
-    const [a, b] = [one[key] ?? "", two[key] ?? ""];
+    const a = one[key] ?? "";
+    const b = two[key] ?? "";
     if (a !== b) return a < b ? -1 : 1;
   }
   return 0;

@@ -68,7 +68,8 @@ class Walk {
 
   step(): void {
     const server = this.servers[this.draw(2)]!;
-    const [there, back] = [this.there.get(server.id)!, this.back.get(server.id)!];
+    const there = this.there.get(server.id)!;
+    const back = this.back.get(server.id)!;
     const dice = this.draw(100);
     if (this.ended.has(server.id) && this.draw(10) === 0) this.ended.delete(server.id);
     if (dice < 24) this.write();

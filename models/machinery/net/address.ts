@@ -134,8 +134,10 @@ export function distance(from: Address, to: Address): bigint {
 /** Whether two texts mean the same address. */
 export function sameAddress(one: string, other: string): boolean {
   if (one === other) return true;
-  const [left, right] = [parseAddressSloppy(one), parseAddressSloppy(other)];
+  const left = parseAddressSloppy(one);
+  const right = parseAddressSloppy(other);
   if (left === null || right === null) return false;
-  const [a, b] = [unmapped(left), unmapped(right)];
+  const a = unmapped(left);
+  const b = unmapped(right);
   return a.family === b.family && a.bits === b.bits;
 }

@@ -120,7 +120,8 @@ longTest("an updated tally equals one that is counted from scratch, with many do
 });
 
 test("a snapshot follows nodes and pods as they come and go", () => {
-  const [p, q] = [podInfoOf(pod("p")), podInfoOf(pod("q"))];
+  const p = podInfoOf(pod("p"));
+  const q = podInfoOf(pod("q"));
   expect(withPod(EMPTY_SNAPSHOT, p, "a")).toBe(EMPTY_SNAPSHOT);
   let snapshot = withChanges(EMPTY_SNAPSHOT, [{ node: node("a"), pods: [p] }], []);
   expect(nodeNamed(snapshot, "a")!.requested.milliCpu).toBe(1000);

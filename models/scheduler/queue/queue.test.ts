@@ -232,7 +232,8 @@ describe("an event while a pod is being tried", () => {
 
   test("is kept until all pods that were being tried are finished", () => {
     const queue = new Queue().add(aPod("first"), aPod("second"));
-    const [first, second] = [queue.pop(), queue.pop()];
+    const first = queue.pop();
+    const second = queue.pop();
     queue.addNode(LARGE).on(POD_DELETED, RUNNING);
     expect(eventsSince(queue.queue, second.uid)).toHaveLength(2);
     queue.finish(first);
@@ -244,7 +245,8 @@ describe("an event while a pod is being tried", () => {
 
   test("may be a change of the pod itself, or the request to try it at once", () => {
     const queue = new Queue().add(aPod("p"), aPod("q"));
-    const [p, q] = [queue.pop(), queue.pop()];
+    const p = queue.pop();
+    const q = queue.pop();
     queue.update(aPod("p"), aPod("p", { tolerations: [{ operator: "Exists" }] }));
     queue.back(p, "TaintToleration");
     queue.activate(q);

@@ -345,7 +345,8 @@ test("preemption-policies-follow-classes", () => {
 
 test("resizes-fit-their-nodes", () => {
   const answers = answersOf(resizesFitTheirNodes, "node didn't have enough allocatable resources");
-  const [node, placed] = [objectOf("Node", "n", { status: { allocatable: { cpu: "2" } } }), pod({ nodeName: "n" })];
+  const node = objectOf("Node", "n", { status: { allocatable: { cpu: "2" } } });
+  const placed = pod({ nodeName: "n" });
   const to = (cpu: string) =>
     answers(
       [node, placed],
@@ -427,10 +428,8 @@ test("schemas-are-ratcheted", () => {
   const spec = { type: "object", properties: { plain, keyed: { ...plain, "x-kubernetes-list-map-keys": ["name"] } } };
   const versions = [{ schema: { openAPIV3Schema: { properties: { spec } } } }];
   const definition = definitionOf("dials.ratchets.seatrial.io", { spec: { versions } });
-  const [large, small] = [
-    { name: "a", size: 3 },
-    { name: "b", size: 2 },
-  ];
+  const large = { name: "a", size: 3 };
+  const small = { name: "b", size: 2 };
   const dial = objectOf("Dial", "a", { spec: { plain: [large], keyed: [large] } }, "ratchets.seatrial.io/v1");
   const changes = [
     { keyed: [small, large] },

@@ -13,7 +13,8 @@ const MUTATING_POLICIES: Check = {
     return outcome && (outcome.denials[0] ?? null);
   },
   differenceOf(write, known) {
-    const [due, given] = [mutated(write, known)!.data, write.admitted.data ?? {}];
+    const due = mutated(write, known)!.data;
+    const given = write.admitted.data ?? {};
     return same(due, given) ? null : `it gets the wrong ${describeMismatch("data", due, given)}`;
   },
 };

@@ -26,7 +26,8 @@ export const ACCOUNTS: Check = {
     return unlisted.length === 0 ? null : `its account does not list Secret ${unlisted[0]}`;
   },
   differenceOf(write, known) {
-    const [{ spec: asked }, { spec }] = [write.asked, write.admitted];
+    const { spec: asked } = write.asked;
+    const { spec } = write.admitted;
     const mirrors = isMirror(write.asked);
     const account = mirrors ? { automountServiceAccountToken: false } : accountOf(write, known);
     if ((spec.serviceAccountName ?? "") !== (mirrors ? "" : accountNameOf(asked))) return "it gets another account";
@@ -111,7 +112,8 @@ function tokenDifferenceOf(asked: Value, spec: Value, isDue: boolean): string | 
       : sourcesOf(spec.volumes?.find((volume: Value) => volume.name === name)).some((one) => one.serviceAccountToken));
   const given = containersOf(spec);
   for (const [i, container] of containersOf(asked).entries()) {
-    const [own, mounts] = [mountsOf(container), mountsOf(given[i])];
+    const own = mountsOf(container);
+    const mounts = mountsOf(given[i]);
     if (own.length > 0 || !isDue) {
       if (!same(namesOf(own), namesOf(mounts))) return `container ${container.name} gets a token that it must not have`;
     } else if (mounts.length !== 1 || !isToken(mounts[0])) return `container ${container.name} gets no read-only token`;

@@ -42,7 +42,8 @@ function violationOf(rule: string, part: string, { request, old, asked }: Write)
   if (holds === undefined) return undefined;
   // The subresource writes only the status, and any other request only the rest. All rules run for either.
   const isWritten = (part === "status") === (request.subresource === "status");
-  const [self, oldSelf] = [(isWritten ? asked : old)?.[part], old?.[part]];
+  const self = (isWritten ? asked : old)?.[part];
+  const oldSelf = old?.[part];
   const isTransition = rule.includes("oldSelf");
   if (self === undefined || (isTransition && oldSelf === undefined)) return null;
   const result = holds({ self, oldSelf });

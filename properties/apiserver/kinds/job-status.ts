@@ -6,7 +6,8 @@ import { isTrue } from "../../cluster/objects.ts";
 import { type Rule, rule, type Value } from "./shape.ts";
 import { notNegative, partsOfCount, sizeOf } from "./values.ts";
 
-const [EARLY, LATE] = ["2025-01-01T00:00:00Z", "2027-01-01T00:00:00Z"];
+const EARLY = "2025-01-01T00:00:00Z";
+const LATE = "2027-01-01T00:00:00Z";
 const has = ({ status }: Value, type: string) => isTrue(status?.conditions, type);
 const isFinished = (job: Value) => has(job, "Complete") || has(job, "Failed");
 
@@ -78,7 +79,8 @@ export const JOB_STATUS_CHANGES: readonly Rule[] = [
   rule(
     "must keep its times, except its start while it is suspended or resumes",
     (job, old) => {
-      const [now, before] = [job.status ?? {}, old.status ?? {}];
+      const now = job.status ?? {};
+      const before = old.status ?? {};
       const mayStartAgain = job.spec.suspend || (has(old, "Suspended") && !has(job, "Suspended"));
       const isKept = (name: string) => before[name] === undefined || now[name] === before[name];
       return (mayStartAgain || isKept("startTime")) && isKept("completionTime");

@@ -35,7 +35,8 @@ type StorageResource = (typeof STORAGE_RESOURCES)[number];
 export function changesBetween(old: SchedulerState, state: SchedulerState): readonly Change[] {
   const changes: Change[] = [];
   const each = <O>(resource: string, visit: (before: O | null, after: O | null) => void) => {
-    const [left, right] = [informerObjects(old, resource), informerObjects(state, resource)];
+    const left = informerObjects(old, resource);
+    const right = informerObjects(state, resource);
     if (left !== undefined && right !== undefined)
       mapDifference(left, right, (_, before, after) =>
         visit((before ?? null) as O | null, (after ?? null) as O | null),

@@ -9,7 +9,8 @@ const release = { metadata: { uid: "Pod-web-0", ownerReferences: [{ $patch: "del
 const story = (pod: Loose) => new SyncStory(adoptionsAreJustified, set, [pod]);
 
 test("an adoption needs a matching orphan, and an owner that the API confirms", () => {
-  const [stray, other] = [podOf("stray"), podOf("stray", { labels: {} })];
+  const stray = podOf("stray");
+  const other = podOf("stray", { labels: {} });
   const successor = withMeta(set, { uid: "other" });
   expect(story(stray).gets(set).patches(stray, adoption).violated).toBeNull();
   expect(story(stray).gets(successor).patches(stray, adoption).violated).toMatch(/has not confirmed/);
@@ -17,7 +18,8 @@ test("an adoption needs a matching orphan, and an owner that the API confirms", 
 });
 
 test("a release needs other labels", () => {
-  const [own, relabelled] = [webPod("ReplicaSet", 0), webPod("ReplicaSet", 0, 2, { labels: {} })];
+  const own = webPod("ReplicaSet", 0);
+  const relabelled = webPod("ReplicaSet", 0, 2, { labels: {} });
   expect(story(relabelled).patches(relabelled, release).violated).toBeNull();
   expect(story(own).patches(own, release).violated).toBe("releases web-0, which its selector matches");
 });

@@ -3,7 +3,8 @@ import type { Loose } from "../../cluster/testing.ts";
 import { daemonSetChangesAreJustified } from "./daemonset-changes-are-justified.ts";
 import { node, SyncStory, web, webPod, webRevision } from "./testing.ts";
 
-const [pod, old] = [webPod("DaemonSet", 1), webPod("DaemonSet", 1, 1)];
+const pod = webPod("DaemonSet", 1);
+const old = webPod("DaemonSet", 1, 1);
 const tainted = (effect: string) => node(1, [{ key: "busy", effect }]);
 const story = (spec: Loose, ...others: Loose[]) =>
   new SyncStory(daemonSetChangesAreJustified, web("DaemonSet", spec), [webRevision("DaemonSet", 2), ...others]);

@@ -17,7 +17,8 @@ test("scaling keeps the shares of the sets", () => {
 });
 
 test("a paused Deployment does not roll out", () => {
-  const [sets, next] = [[webSet(1, 3), webSet(2, 0)], webSet(2, 1, 0, sized(3, 4))];
+  const sets = [webSet(1, 3), webSet(2, 0)];
+  const next = webSet(2, 1, 0, sized(3, 4));
   expect(scaled({}, sets, next)).toBeNull();
   expect(scaled({ paused: true }, sets, next)).toMatch(/its share of the Deployment is 0/);
 });

@@ -66,7 +66,8 @@ function wrongChange(sync: Sync<Deployment>, after: ReplicaSet): string | null {
 
 function whyNot(sync: Sync<Deployment>, { sets, before, after }: Resize, { view }: Moment): string | null {
   const { owner } = sync;
-  const [wanted, size] = [sizeOf(owner), sizeOf(after)];
+  const wanted = sizeOf(owner);
+  const size = sizeOf(after);
   if (isDeleting(owner)) return "the Deployment is being deleted";
   const { [DESIRED_REPLICAS_ANNOTATION]: desired, [MAX_REPLICAS_ANNOTATION]: most } = after.metadata.annotations ?? {};
   if (Number(desired) !== wanted || Number(most) !== boundsOf(owner).most)

@@ -31,7 +31,8 @@ test("a Deployment deletes only its oldest sets beyond the limit, when they have
 test.each(["StatefulSet", "DaemonSet"])(
   "a %s keeps revisions that are in use, and numbers new ones in turn",
   (kind) => {
-    const [old, next] = [webRevision(kind, 1), webRevision(kind, 2)];
+    const old = webRevision(kind, 1);
+    const next = webRevision(kind, 2);
     const story = (revisionHistoryLimit: number, ...others: Loose[]) =>
       new SyncStory(historyIsKept, web(kind, { revisionHistoryLimit }), [old, ...others]);
     expect(story(0).creates(next).deletes(old).violated).toBeNull();
@@ -107,7 +108,8 @@ test("a DaemonSet relabels pods exactly when it merges their revision", () => {
 });
 
 test("a duplicate of a StatefulSet's update revision counts against its limit", () => {
-  const [old, twin] = [webRevision("StatefulSet", 1), webRevision("StatefulSet", 2)];
+  const old = webRevision("StatefulSet", 1);
+  const twin = webRevision("StatefulSet", 2);
   const update = { ...withMeta(twin, { name: "v2-copy", uid: "copy" }), revision: 3 };
   const violated = (revisionHistoryLimit: number) =>
     new SyncStory(historyIsKept, web("StatefulSet", { revisionHistoryLimit }), [old, twin, update]).deletes(old)

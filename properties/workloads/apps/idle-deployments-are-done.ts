@@ -123,7 +123,8 @@ function rolloutLeft({ owner, view, latest }: Idle<Deployment>, sets: readonly R
   }
   if (newSet === undefined) return "it has no set of its template";
   const { most, least } = boundsOf(owner);
-  const [size, total] = [sizeOf(newSet), sum(sets, sizeOf)];
+  const size = sizeOf(newSet);
+  const total = sum(sets, sizeOf);
   if (size > wanted || (size < wanted && total < most))
     return `${newSet.metadata.name} has ${size} of ${wanted} replicas, and all sets have ${total} of ${most}`;
   // A failure to scale an old set down is not retried (rolling.go, reconcileOldReplicaSets).

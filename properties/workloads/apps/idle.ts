@@ -71,7 +71,8 @@ export function checkIdle<C extends Exclude<ControllerName, "horizontal-pod-auto
     const retries = new Map<string, { readonly failures: number; readonly seen: readonly unknown[] }>();
     const retriesInVain = (owner: Subjects[C], status: ControllerStatus) => {
       const key = keyOf(owner);
-      const [before, failures] = [retries.get(key), status.failuresOf(key)];
+      const before = retries.get(key);
+      const failures = status.failuresOf(key);
       retries.delete(key);
       if (failures === 0 || status.worksOn(key) || !isComponentRun(context) || mayFail(owner, leader)) return false;
       const seen = [syncs.get(key), ...resources.map((one) => leader.view.objects(one))];

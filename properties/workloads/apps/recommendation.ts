@@ -70,7 +70,8 @@ function measure({ resource, containerResource }: MetricSpec, reading: Reading):
       .filter((pod) => groupOf(pod, source.name, reading) === group)
       .map((pod) => ({ used: used(pod), requested: requestOf(pod) }));
   const ratioOf = (all: readonly Usage[]) => {
-    const [used, whole] = [sum(all, (one) => one.used), sum(all, (one) => one.requested)];
+    const used = sum(all, (one) => one.used);
+    const whole = sum(all, (one) => one.requested);
     if (percent === undefined) return Math.floor(used / all.length) / milliValue(averageValue);
     return whole === 0 ? 0 : Math.floor((used * 100) / whole) / percent;
   };
@@ -122,7 +123,8 @@ function groupOf(pod: Pod, resource: string, { config, wall }: Reading): Group {
   if (resource !== "cpu") return "measured";
   const ready = conditionOf(pod.status?.conditions, "Ready");
   if (ready?.lastTransitionTime === undefined) return "unready";
-  const [startedAt, changedAt] = [microsOf(started), microsOf(ready.lastTransitionTime)];
+  const startedAt = microsOf(started);
+  const changedAt = microsOf(ready.lastTransitionTime);
   const isStarting =
     wall < startedAt + config.cpuInitializationUs
       ? ready.status === "False" || wall < changedAt + config.metricWindowUs

@@ -114,7 +114,8 @@ function ofStatus(sync: Sync<StatefulSet>, { view, wall }: Moment): string | nul
  */
 function leftForLater(sync: Sync<StatefulSet>, view: View): string | null {
   const { owner: set, exchanges } = sync;
-  const [pods, wanted] = [podsIn(sync), ordinalsOf(set)];
+  const pods = podsIn(sync);
+  const wanted = ordinalsOf(set);
   const changed = exchanges.map(
     ({ request }) => createdBy(request, "pods")?.metadata.name ?? deletedBy(request, "pods"),
   );

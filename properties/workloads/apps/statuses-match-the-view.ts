@@ -109,7 +109,8 @@ function ofDeployment(sync: Sync<Deployment>, request: ApiRequest): string | nul
 function wrongFailure(owner: Deployment, sets: readonly ReplicaSet[], status: Deployment["status"]): string | null {
   if (isDeleting(owner) || owner.spec.paused === true || isResized(owner, sets)) return null;
   const reasons = [newSetOf(owner, sets), ...sets.toSorted(byAge)].map((set) => failureIn(set?.status));
-  const [told, right] = [failureIn(status), reasons.find((reason) => reason !== undefined)];
+  const told = failureIn(status);
+  const right = reasons.find((reason) => reason !== undefined);
   return told === right ? null : `ReplicaFailure is ${told ?? "missing"}, but its sets report ${right ?? "none"}`;
 }
 
@@ -119,7 +120,8 @@ function failureIn(status: Deployment["status"] | ReplicaSet["status"]): string 
 
 /** Describes how a Deployment's Available condition contradicts the counts in its status, or returns null. */
 export function wrongAvailability(deployment: Deployment, status: Deployment["status"]): string | null {
-  const [available, { least }] = [status?.availableReplicas ?? 0, boundsOf(deployment)];
+  const available = status?.availableReplicas ?? 0;
+  const { least } = boundsOf(deployment);
   if (isTrue(status?.conditions, "Available") === available >= least) return null;
   return `Available is ${available < least} with ${available} available replicas, where ${least} are the minimum`;
 }

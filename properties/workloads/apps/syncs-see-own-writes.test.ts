@@ -15,7 +15,8 @@ test("the next sync waits until the cache has come to the version of a new pod",
 });
 
 test("a ReplicaSet does not repeat a deletion that its cache has yet to show", () => {
-  const [first, second] = [webPod("ReplicaSet", 0), webPod("ReplicaSet", 1)];
+  const first = webPod("ReplicaSet", 0);
+  const second = webPod("ReplicaSet", 1);
   const afterDeleting = () =>
     new SyncStory(syncsSeeOwnWrites, web("ReplicaSet"), [first, second]).deletes(first).ends();
   expect(afterDeleting().deletes(second).violated).toBeNull();

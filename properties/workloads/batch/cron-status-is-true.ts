@@ -16,7 +16,8 @@ export const cronStatusIsTrue: ClusterProperty = {
     const leaders = leadersOf(context);
     leaders.listen("cronjob", {
       requested(sync, exchange) {
-        const [cron, written] = [cronJobOf(sync), statusWritten<CronJob>(exchange)];
+        const cron = cronJobOf(sync);
+        const written = statusWritten<CronJob>(exchange);
         const violation = cron === null || written === null ? null : violationOf(sync, cron, written);
         if (violation !== null) context.violate(`CronJob ${sync.key}: ${sync.leader.id} ${violation}`);
       },
@@ -74,7 +75,8 @@ function unlistedJob(sync: Sync): string | null {
   const cron = cronJobOf(sync);
   const at = sync.sent.findIndex(({ request }) => request.verb === "create");
   if (cron === null || at < 0) return null;
-  const [creation, later] = [sync.sent[at]!, sync.sent.slice(at + 1)];
+  const creation = sync.sent[at]!;
+  const later = sync.sent.slice(at + 1);
   if (creation.request.verb !== "create" || later.some((one) => statusWritten(one) !== null || !isAccepted(one)))
     return null;
   const cached = failsWith(creation, "AlreadyExists")

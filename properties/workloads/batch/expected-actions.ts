@@ -116,7 +116,8 @@ export function watchExpectedActions(
       waiting = new Map();
       for (const [key, omission] of expectedActionsAt(poll)) {
         if (isExcused(status, key)) continue;
-        const [old, sync] = [before.get(key), lastSync(key)];
+        const old = before.get(key);
+        const sync = lastSync(key);
         if (old?.omission !== omission || old.sync !== sync) {
           if (isFresh(view)) waiting.set(key, { omission, sync, since: now, polls: 1 });
           continue;

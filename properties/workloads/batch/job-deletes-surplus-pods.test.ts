@@ -3,7 +3,8 @@ import { jobDeletesSurplusPods } from "./job-deletes-surplus-pods.ts";
 import { jobOf, jobPodOf, SyncStory } from "./testing.ts";
 
 const story = () => new SyncStory(jobDeletesSurplusPods, "job");
-const [running, pending] = [jobPodOf("a"), jobPodOf("b", { phase: "Pending" })];
+const running = jobPodOf("a");
+const pending = jobPodOf("b", { phase: "Pending" });
 const seen = (spec: object) => story().sees(jobOf(spec), running, pending);
 
 test("holds for the least advanced surplus pod, and for any pod of a Job that fails", () => {
@@ -22,7 +23,8 @@ test("of two ready pods, the one that got ready later goes first", () => {
     jobPodOf(name, {
       status: { conditions: [{ type: "Ready", status: "True", lastTransitionTime: `2026-01-01T00:00:0${second}Z` }] },
     });
-  const [early, late] = [readyAt("early", 1), readyAt("late", 2)];
+  const early = readyAt("early", 1);
+  const late = readyAt("late", 2);
   const deleted = (pod: typeof early) =>
     story()
       .sees(jobOf({ parallelism: 1 }), early, late)

@@ -47,7 +47,8 @@ function whyNeeded({ sync, facts }: JobSync, pod: Pod): string | null {
 }
 
 function isBehind(one: Pod, two: Pod): boolean {
-  const [first, second] = [progressOf(one), progressOf(two)];
+  const first = progressOf(one);
+  const second = progressOf(two);
   const at = first.findIndex((value, i) => value !== second[i]);
   return at >= 0 && first[at]! < second[at]!;
 }

@@ -31,7 +31,8 @@ test("violated if the Job finishes while a pod terminates", () => {
 });
 
 test("a counted pod counts again only after an adoption has given its finalizer back", () => {
-  const [failed, job] = [jobPodOf("a", { exitCode: 1 }), jobOf({ backoffLimit: 1 }, { failed: 1 })];
+  const failed = jobPodOf("a", { exitCode: 1 });
+  const job = jobOf({ backoffLimit: 1 }, { failed: 1 });
   const orphan = { ...failed, metadata: { ...failed.metadata, finalizers: [], ownerReferences: [] } };
   const counted = () => story().sees(job, failed).untracks(failed).told(orphan).ends();
   const fails = (sync: SyncStory) =>

@@ -27,7 +27,8 @@ test.each([
 });
 
 test("a pod that was gone when its finalizer was to be removed counts once, although the cache still shows it", () => {
-  const [failed, counted] = [jobPodOf("a", { exitCode: 1 }), jobOf({}, { failed: 1 })];
+  const failed = jobPodOf("a", { exitCode: 1 });
+  const counted = jobOf({}, { failed: 1 });
   const after = () => story().sees(jobOf(), failed).untracks(failed).refused(404, "NotFound", "forgets").sees(counted);
   expect(after().writes(counted, counted.status).violated).toBeNull();
   expect(after().writes(counted, { ...counted.status, failed: 2 }).violated).toMatch(/2 failures, but knows of 1/);

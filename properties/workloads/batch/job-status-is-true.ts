@@ -96,7 +96,8 @@ function compressed(indexes: ReadonlySet<number>): string {
 
 function violationOfTotals({ sync, facts }: JobSync, job: Job): string | null {
   for (const field of facts.isIndexed ? (["completedIndexes", "failedIndexes"] as const) : []) {
-    const [told, right] = [indexesIn(job.status?.[field]).join(), [...facts[field]].join()];
+    const told = indexesIn(job.status?.[field]).join();
+    const right = [...facts[field]].join();
     if (told !== right) return `the wrong ${describeMismatch(field, right, told)}`;
     const text = job.status?.[field] ?? "";
     if (text !== (facts.job.status?.[field] ?? "") && text !== compressed(facts[field]))
@@ -113,7 +114,8 @@ function violationOfTotals({ sync, facts }: JobSync, job: Job): string | null {
   if (uncountedIn(job).length > Math.max(maxUncountedPods, uncountedIn(facts.job).length + 1))
     return `${uncountedIn(job).length} uncounted pods, but the limit is ${maxUncountedPods}`;
   const mayBeCut = facts.pods.length >= maxUncountedPods;
-  const [succeeded, failed] = [totalOf(job, "succeeded"), totalOf(job, "failed")];
+  const succeeded = totalOf(job, "succeeded");
+  const failed = totalOf(job, "failed");
   if (succeeded > facts.succeeded || (succeeded < facts.succeeded && !mayBeCut))
     return `${succeeded} successes, but knows of ${facts.succeeded}`;
   if (failed > facts.failed + stopped || (failed < facts.failed - waiting && !mayBeCut))
@@ -123,7 +125,8 @@ function violationOfTotals({ sync, facts }: JobSync, job: Job): string | null {
 
 function violationOfStart({ sync, facts }: JobSync, { spec, status = {} }: Job): string | null {
   const old = facts.job.status ?? {};
-  const [was, is] = [isTrue(old.conditions, "Suspended"), isTrue(status.conditions, "Suspended")];
+  const was = isTrue(old.conditions, "Suspended");
+  const is = isTrue(status.conditions, "Suspended");
   const suspend = spec.suspend === true;
   if (is !== was && is !== suspend) return `Suspended=${is}, but the spec says ${suspend}`;
   const { startTime } = status;

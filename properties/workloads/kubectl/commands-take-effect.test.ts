@@ -32,7 +32,8 @@ function violated(command: Loose, ...exchanges: readonly (readonly [request: Loo
   return violations[0] ?? null;
 }
 
-const [GET, LIST] = [{ verb: "get" }, { verb: "list" }];
+const GET = { verb: "get" };
+const LIST = { verb: "list" };
 const patch = (body: Loose, type = "merge") => ({ verb: "patch", type, patch: body });
 const node = (spec: Loose) => objectOf("Node", "node-1", { spec });
 
@@ -100,7 +101,8 @@ test("apply sets the fields of the manifest, deletes those that it has lost, and
     },
     spec,
   });
-  const [main, old] = [{ name: "main", image: "v2" }, { name: "old" }];
+  const main = { name: "main", image: "v2" };
+  const old = { name: "old" };
   const wanted = { containers: [main] };
   const live = pod(
     { nodeName: "n", containers: [{ ...main, image: "v1" }, old] },

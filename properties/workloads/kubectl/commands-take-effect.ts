@@ -99,7 +99,8 @@ function violationOfDeletion({ name, wait }: Of<"delete">, exchanges: readonly E
   const last = exchanges.at(-1)!;
   const refusal = refusalIn(last);
   if (refusal !== null) return refusal === "NotFound" ? null : `its last request has failed with ${refusal}`;
-  const [deleted, left] = [objectIn(exchanges.findLast(({ request }) => request.verb === "delete")), objectIn(last)];
+  const deleted = objectIn(exchanges.findLast(({ request }) => request.verb === "delete"));
+  const left = objectIn(last);
   return wait && left !== undefined && uidOf(left) === deleted?.metadata.uid
     ? `has not waited for ${name} to go`
     : null;
@@ -166,7 +167,8 @@ function violationOfTaints({ node, add, remove }: Of<"taint">, exchanges: readon
   const others = (read?.spec?.taints ?? []).filter((old) =>
     [...add, ...remove].every(({ key, effect }) => key !== old.key || (effect || old.effect) !== old.effect),
   );
-  const [wanted, taints] = [[...others, ...add], result?.spec?.taints ?? []];
+  const wanted = [...others, ...add];
+  const taints = result?.spec?.taints ?? [];
   const isRight = wanted.length === taints.length && wanted.every((one) => taints.some((taint) => same(one, taint)));
   return isRight ? null : `leaves node ${node} with the wrong ${describeMismatch("taints", wanted, taints)}`;
 }

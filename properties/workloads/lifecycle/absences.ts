@@ -70,7 +70,8 @@ export class Absences {
     this.#session.checkRequests(controller, (request, sync) => {
       if (request.verb !== "get" || request.resource !== "nodes") return null;
       const name = keyOfRequest(request);
-      const [last, sinceUs] = [reads.get(name), this.#missingSince.get(name)];
+      const last = reads.get(name);
+      const sinceUs = this.#missingSince.get(name);
       if (last !== undefined && sinceUs !== undefined && isSuccess(last.sync.answerTo("get", "nodes", name)))
         this.#missingSince.set(name, Math.max(sinceUs, last.atUs));
       reads.set(name, { sync, atUs: this.#session.nowUs });

@@ -55,7 +55,8 @@ export const attachmentsFollowPods: ClusterProperty = {
         else abandoned.delete(uidOf(attachment));
       }
     });
-    let [changes, lookedAt] = [0, 0];
+    let changes = 0;
+    let lookedAt = 0;
     for (const resource of [ATTACHMENTS, CLAIMS, VOLUMES, "pods"])
       session.onSeen(resource, () => {
         changes++;
@@ -182,7 +183,8 @@ function whyUnverified({ view }: LeaderSession, request: ApiRequest, sync: Sync)
   if (attachment === undefined) return null;
   const { nodeName, source } = attachment.spec;
   const name = source.persistentVolumeName;
-  const [cached, live] = [view.get<Node>("nodes", nodeName), sync.told<Node>("nodes", nodeName)];
+  const cached = view.get<Node>("nodes", nodeName);
+  const live = sync.told<Node>("nodes", nodeName);
   if (cached === undefined || isOutOfService(cached) || hasMounted(view, cached, name)) return null;
   const isConfirmed = live ? !hasMounted(view, live, name) : isNotFound(sync.answerTo("get", "nodes", nodeName));
   return isConfirmed ? null : `detaches volume ${name} from ${nodeName} before the API says that it is unmounted`;

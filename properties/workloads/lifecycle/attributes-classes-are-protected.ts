@@ -64,7 +64,8 @@ function watch(session: LeaderSession): void {
   });
   expectInTime(session, CONTROLLER, [ATTRIBUTES_CLASSES, ...USERS], function* () {
     for (const one of session.view.all(ATTRIBUTES_CLASSES)) {
-      const [{ name }, version] = [one.metadata, versionOf(one)];
+      const { name } = one.metadata;
+      const version = versionOf(one);
       if (!isDeleting(one) && !isProtected(one)) yield { what: `protected VolumeAttributesClass ${name}`, version };
       if (isDeleting(one) && isProtected(one) && userOf(name) === undefined)
         yield { what: `released VolumeAttributesClass ${name}, which nothing names`, version };

@@ -90,7 +90,8 @@ function whyNotProvisioned(view: View, volume: Volume): string | null {
 /** Describes what is wrong with a write that reserves a volume for a claim, or returns null. */
 function whyNotChosen({ object, name }: UpdateRequest, sync: Sync): string | null {
   const { view } = sync;
-  const [volume, written] = [sync.known<Volume>(VOLUMES, name), object as Volume];
+  const volume = sync.known<Volume>(VOLUMES, name);
+  const written = object as Volume;
   if (volume === undefined || ["", claimUidOf(volume)].includes(claimUidOf(written))) return null;
   const claim = view.get<Claim>(CLAIMS, claimKeyOf(written));
   const gives = `gives claim ${claimKeyOf(written)} the volume ${name}`;

@@ -28,7 +28,8 @@ export const evictionTaintsFollowReadiness: ClusterProperty = {
       const change = sync.isFirstRequest ? taintChangeOf(request, sync) : null;
       if (change === null) return null;
       const { name } = change.node.metadata;
-      const [added, removed] = [change.added.find(evicts), change.removed.find(evicts)];
+      const added = change.added.find(evicts);
+      const removed = change.removed.find(evicts);
       if (added !== undefined) {
         if (!health.mayBe(name, added.key === NOT_READY_TAINT ? "False" : "Unknown"))
           return `gives node ${name} the taint ${nameOfTaint(added)}, but its Ready condition is ${readinessOf(change.node)}`;
@@ -120,7 +121,8 @@ function followZoneSizes(session: LeaderSession, health: NodeHealth): SizesOf {
     return names;
   };
   session.onSeen<Node>("nodes", (name, before, after) => {
-    const [from, to] = [groupOf(before), groupOf(after)];
+    const from = groupOf(before);
+    const to = groupOf(after);
     if (from === to) return;
     if (from !== null) changing(from).delete(name);
     if (to !== null) changing(to).add(name);

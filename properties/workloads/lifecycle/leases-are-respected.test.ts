@@ -9,7 +9,8 @@ const leaseOf = (holderIdentity: string, leaseTransitions: number) => ({
   metadata: { resourceVersion: "5" },
   spec: { holderIdentity, leaseDurationSeconds: 15, leaseTransitions },
 });
-const [HELD, TAKEN] = [leaseOf("other", 0), leaseOf("me", 1)];
+const HELD = leaseOf("other", 0);
+const TAKEN = leaseOf("me", 1);
 
 /** A step at a second: the answer to the last request, the next request, and whether the candidate then leads. */
 type Step = readonly [second: number, told: Loose, asks: "get" | "update" | null, leading?: boolean];

@@ -53,7 +53,8 @@ export const leasesAreRespected: ClusterProperty = {
       concerns: { changes: ["election"], messages: [], notes: [] },
       onStep(process, old, state, input) {
         if (process.config.kind !== "controllerManager" && process.config.kind !== "scheduler") return;
-        const [before, after] = [old as Candidate, state as Candidate];
+        const before = old as Candidate;
+        const after = state as Candidate;
         const { identity } = after.election;
         let memory = memories.get(process);
         if (memory?.identity !== identity) {

@@ -131,7 +131,8 @@ function finalizersOf(objects: readonly KubeObject[]): readonly string[] {
  * has failed. Each comes as its type, whether it holds, and its reason (deletion/status_condition_utils.go).
  */
 function conditionsFor(left: readonly KubeObject[], hasFailed: boolean) {
-  const [remains, isHeld] = [left.length > 0, finalizersOf(left).length > 0];
+  const remains = left.length > 0;
+  const isHeld = finalizersOf(left).length > 0;
   return [
     ["NamespaceDeletionContentFailure", hasFailed, hasFailed ? "ContentDeletionFailed" : "ContentDeleted"],
     ["NamespaceContentRemaining", remains, remains ? "SomeResourcesRemain" : "ContentRemoved"],

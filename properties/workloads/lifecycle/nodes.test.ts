@@ -198,7 +198,9 @@ describe("pod-gc-takes-what-is-due", () => {
     run.asks("delete", pod, { options: { gracePeriodSeconds: 0 } }).violated;
   const finished = (name: string, second: number) =>
     podOf(name, { node: "a", phase: "Succeeded", metadata: { creationTimestamp: `2026-01-01T00:00:0${second}Z` } });
-  const [older, newer, node] = [finished("older", 1), finished("newer", 2), nodeOf("a", "True")];
+  const older = finished("older", 1);
+  const newer = finished("newer", 2);
+  const node = nodeOf("a", "True");
 
   test("the oldest finished pod goes", () => {
     expect(removes(story(node, older, newer), older)).toBeNull();

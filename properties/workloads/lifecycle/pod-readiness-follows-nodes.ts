@@ -67,7 +67,8 @@ function followCauses(session: LeaderSession, health: NodeHealth): (node: string
     if (before?.metadata.uid !== after?.metadata.uid) changedAt.set(name, session.awakeUs);
   });
   // An answer may lead to more work, long after its cause.
-  let [isBusy, busyAt] = [true, 0];
+  let isBusy = true;
+  let busyAt = 0;
   session.onStep(() => {
     if (isBusy) busyAt = session.awakeUs;
     isBusy = !session.isIdle(NODE_LIFECYCLE);
@@ -107,7 +108,8 @@ function followUnmarkedPods(session: LeaderSession, health: NodeHealth): Readonl
   };
   const readySince = new Map<string, Micros>();
   session.onSeen<Node>("nodes", (name, before, after) => {
-    const [was, is] = [before && readinessOf(before), after && readinessOf(after)];
+    const was = before && readinessOf(before);
+    const is = after && readinessOf(after);
     if (is === "True" && was !== is) readySince.set(name, session.awakeUs);
     const isSame = before !== undefined && after !== undefined && uidOf(before) === uidOf(after);
     if (isSame && (is === "Unknown" || (is === "False" && was === is))) return;

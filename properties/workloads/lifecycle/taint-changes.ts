@@ -18,7 +18,8 @@ export function taintChangeOf(request: ApiRequest, sync: Sync): TaintChange | nu
   const { metadata, spec } = request.patch as Partial<Node>;
   const node = sync.known<Node>("nodes", request.name);
   if (node === undefined || spec?.taints === undefined) return null;
-  const [before, after] = [taintsOf(node), spec.taints ?? []];
+  const before = taintsOf(node);
+  const after = spec.taints ?? [];
   return {
     node,
     added: after.filter((taint) => !includesTaint(before, taint)),

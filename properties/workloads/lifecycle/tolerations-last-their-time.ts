@@ -124,7 +124,8 @@ function whyEarly(session: LeaderSession, request: ApiRequest, exposures: Readon
 
 function whyImproper(request: ApiRequest, sync: Sync): string | null {
   const key = keyOfRequest(request);
-  const [meant, live] = [sync.view.get<Pod>("pods", key), sync.told<Pod>("pods", key)];
+  const meant = sync.view.get<Pod>("pods", key);
+  const live = sync.told<Pod>("pods", key);
   if (meant === undefined || live === undefined) return null;
   if (uidOf(meant) !== uidOf(live)) return `evicts pod ${key} in the place of an earlier pod of that name`;
   if (request.verb !== "delete") return null;

@@ -94,7 +94,8 @@ function knownRoleOf(volume: Volume, sync: Sync): ReturnType<typeof roleOf> {
 }
 
 function whyKept(name: string, sync: Sync): string | null {
-  const [cached, live] = [sync.view.get<Volume>(VOLUMES, name), sync.told<Volume>(VOLUMES, name)];
+  const cached = sync.view.get<Volume>(VOLUMES, name);
+  const live = sync.told<Volume>(VOLUMES, name);
   if (cached === undefined || !isToBeDeleted(cached)) return `deletes volume ${name} against its reclaim policy`;
   const isReleased = live?.status?.phase === "Released" || live?.status?.phase === "Failed";
   return isReleased && knownRoleOf(cached, sync) === "abandoned"

@@ -164,7 +164,8 @@ const SITUATIONS: readonly Situation[] = [
     watch: () => ({}),
     calls(reach, calls) {
       calls.ledger.on<Lease>("leases", ({ before, after }) => {
-        const [old, now] = [before?.spec?.holderIdentity ?? "", after?.spec?.holderIdentity ?? ""];
+        const old = before?.spec?.holderIdentity ?? "";
+        const now = after?.spec?.holderIdentity ?? "";
         if (old === "" || now === "" || old === now) return;
         for (const { from, request } of calls.open())
           if (request.resource !== "leases" && old.startsWith(`${from}_`)) return reach();

@@ -165,7 +165,8 @@ class BusyPeriods {
     const sends = this.#elections.events.filter(({ effect }) => effect === "send");
     const point = rareEvent(sends, this.#scope)?.chain((event) => pointAt(event, this.#scope));
     return fc.shuffledSubarray(members, { minLength: members.length }).chain(([common, ...others]) => {
-      const [left, right] = [others.slice(0, others.length >> 1), others.slice(others.length >> 1)];
+      const left = others.slice(0, others.length >> 1);
+      const right = others.slice(others.length >> 1);
       const cut = [...linksBetween(left, right), ...linksBetween(right, left)];
       const afterSend = point?.map((on): FaultPointSpec => ({ ...on, process: common!, edge: "after" }));
       return together([

@@ -72,7 +72,8 @@ export class RunGenerator<T extends MachineTypes> {
     const observation = this.#platform.observe();
     const usual = scenarioWith({ workload: workload.faultFree(chaosMs) });
     const calm = { ...usual, phases: { ...usual.phases, chaosMs } };
-    let [hasPeerTraffic, hasRefusals] = [false, false];
+    let hasPeerTraffic = false;
+    let hasRefusals = false;
     const tell = (entry: TraceEntry<T>) => {
       const { what } = entry;
       observation.tell?.(entry);

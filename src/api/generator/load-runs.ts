@@ -170,7 +170,8 @@ class LoadPeriods<S extends Scenario> {
 
   /** The member is cut off from its peers, but not from the clients. */
   #isolation({ target, busyMs }: Start): Faults {
-    const [inbound, outbound] = [linksBetween(this.#members, [target]), linksBetween([target], this.#members)];
+    const inbound = linksBetween(this.#members, [target]);
+    const outbound = linksBetween([target], this.#members);
     const start = fc.integer({ min: Math.floor(busyMs / 10), max: Math.floor(busyMs / 4) });
     return fc.tuple(start, fc.constantFrom("cut", "cut", "inbound", "paused")).map(([atMs, how]) => {
       if (how === "paused") return [outageOf("pause", target, atMs, busyMs - atMs)];

@@ -24,7 +24,8 @@ import type { Platform, RunParts } from "./platform.ts";
 import { runSample } from "./samples.ts";
 
 export const DEFAULT_SETTLE_MS = MACHINE_LIMITS.settleMs;
-const [TIMER_MS_MAX, EVENTS_MAX] = [MACHINE_LIMITS.longestMs, MACHINE_LIMITS.costMax.steps];
+const TIMER_MS_MAX = MACHINE_LIMITS.longestMs;
+const EVENTS_MAX = MACHINE_LIMITS.costMax.steps;
 /** The number of events that cost as much as the generation of a run and its share of walks. */
 const OVERHEAD_EVENTS = 2000;
 /** The numbers of ordinary and of long runs that look for timers, and the events of each. */

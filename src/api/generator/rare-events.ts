@@ -127,7 +127,8 @@ export function faultsAt(event: SeenEvent, scope: FaultScope, atMs: number): Arb
     fc
       .tuple(fc.constantFrom(...kinds), fc.constantFrom(...habits.timersMs), fc.constantFrom(0.05, 0.5, 3))
       .map(([kind, timerMs, factor]) => outageOf(kind, target, atMs, Math.ceil(timerMs * factor)));
-  const [own, other] = [outage("self"), fc.constantFrom(...ids, ...roles).chain(outage)];
+  const own = outage("self");
+  const other = fc.constantFrom(...ids, ...roles).chain(outage);
   const faults = fc.oneof({ weight: 4, arbitrary: fc.tuple(own) }, fc.tuple(other), fc.tuple(other, own));
   return fc.tuple(faults, pointAt(event, scope)).map(([drawn, { process, ...anywhere }]) => {
     const on = hasReliableProcesses ? { process, ...anywhere } : anywhere;

@@ -46,8 +46,12 @@ export function modelOfAttempts<State, Op>(name: string, model: Model<State, Op>
     throw propertyMistake(name, "expected a model first, such as registerModel, kvModel or { initial, step }");
   const guard = <Args extends unknown[], Result>(method: ((...args: Args) => Result) | undefined) =>
     method && guardFunction(name, "a function in its model", method.bind(model));
-  const [partition, effect, needs] = [guard(model.partition), guard(model.effect), guard(model.needs)];
-  const [mayMake, mergeStates, opIdentity] = [guard(model.mayMake), guard(model.mergeStates), guard(model.opIdentity)];
+  const partition = guard(model.partition);
+  const effect = guard(model.effect);
+  const needs = guard(model.needs);
+  const mayMake = guard(model.mayMake);
+  const mergeStates = guard(model.mergeStates);
+  const opIdentity = guard(model.opIdentity);
   const describe = guard(model.describe) ?? describeData;
   const step = model.identity === undefined ? pureStep(name, guard(model.step)!) : guard(model.step)!;
   return {

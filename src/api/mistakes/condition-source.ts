@@ -42,7 +42,8 @@ export function mistakeInSource(condition: object): string | null {
   if ([...statementsIn(tree), ...resultsOf(tree)].some(isUnfinishedExpect))
     return "has an expect that calls no matcher, and so cannot fail: write expect(…).toBe(true)";
   for (const call of [...nodesIn(tree)].filter(isCall)) {
-    const [method, callback] = [nameOf(call), call.arguments[0]];
+    const method = nameOf(call);
+    const callback = call.arguments[0];
     if (method === "assert" && isOfConsole(call) && resultsOf(tree).every(isOfConsole))
       return "relies on console.assert, which only prints: use the assert of node:assert";
     if (!isMember(call.callee) || !WITH_CALLBACK.includes(method) || !callback || !isFunctionNode(callback)) continue;
@@ -63,7 +64,8 @@ export function explainEmptyResult(condition: object): EmptyResult {
   const tree = treeOf(condition);
   if (tree === null) return { cannotFail: false, hasSkippedTest: () => false };
   const { body, params } = tree;
-  const [returned, results] = [returnedBy(tree), resultsOf(tree)];
+  const returned = returnedBy(tree);
+  const results = resultsOf(tree);
   const alwaysReturns =
     body.type !== "BlockStatement" ||
     (body.body.at(-1)?.type === "ReturnStatement" && returnsIn(body).every(({ argument }) => argument));
@@ -132,7 +134,8 @@ function hasEffects(tree: FunctionNode): boolean {
     // The counters of coverage are elements of arrays, and have no name.
     if (node.type === "UpdateExpression") return nameOf(node.argument) !== "" && isOutside(node.argument);
     if (!isCall(node)) return node.type === "NewExpression";
-    const [method, callback] = [isMember(node.callee) ? nameOf(node) : "", node.arguments[0]];
+    const method = isMember(node.callee) ? nameOf(node) : "";
+    const callback = node.arguments[0];
     if (WITH_CALLBACK.includes(method) && callback !== undefined)
       return isFunctionNode(callback) ? resultsOf(callback).some(isEffect) : !WITH_PREDICATE.includes(method);
     return COLLECTING.includes(method) ? isOutside(node) : !TESTS.includes(method);

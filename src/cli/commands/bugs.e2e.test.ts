@@ -138,7 +138,8 @@ describe("bugs without ids", () => {
 });
 
 describe("recorded runs", () => {
-  const [file, json] = [reports.at("recorded.json"), reports.at("recorded-table.json")];
+  const file = reports.at("recorded.json");
+  const json = reports.at("recorded-table.json");
   const write = (runs: object, seed = 1) =>
     writeFileSync(file, JSON.stringify({ format: 1, seed, profile: "quick", runs }));
   const stored = () => reports.json<{ runs?: object; scenarios: object }>("recorded.json");

@@ -41,7 +41,8 @@ test("replays several files, and fails if one of them does", async () => {
 
 test("lists situations only with --verbose, and ends with the verdict", async () => {
   const file = "scenarios/counter/crash-after-add.yaml";
-  const [short, long] = [await replay(file), await replay(file, "--verbose")];
+  const short = await replay(file);
+  const long = await replay(file, "--verbose");
   expect([short, long].map(({ stdout }) => stdout.includes("Reached: counter/"))).toEqual([false, true]);
   expect(short.stdout).toMatch(/\nVerdict: HOLDS\n$/);
   expect((await replayExpecting("")).stdout).toMatch(/\nVerdict: VIOLATED counter\/within-limit\n$/);

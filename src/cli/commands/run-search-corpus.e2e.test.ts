@@ -43,7 +43,8 @@ async function replay(command: string | null | undefined) {
 const VIOLATED = [1, expect.stringContaining("counter/within-limit")];
 
 test("--guided makes the runs of the default search", async () => {
-  const [plain, guided] = [await run(), await run("--guided")];
+  const plain = await run();
+  const guided = await run("--guided");
   expect([guided.status, guided.result.runs, guided.result.hash]).toEqual([0, 100, plain.result.hash]);
 });
 

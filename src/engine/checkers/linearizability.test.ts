@@ -88,7 +88,9 @@ describe("linearizability", () => {
 
   longTest("forty appends without an answer, of which some are read", () => {
     const call = (kind: KvOp["kind"], value: string, invokedAt: number, returnedAt = invokedAt + 1) => ({
-      ...{ process: `p${invokedAt}`, invokedAt, returnedAt },
+      process: `p${invokedAt}`,
+      invokedAt,
+      returnedAt,
       op: { kind, key: "x", value },
     });
     const lost = Array.from({ length: 40 }, (_, i) => call("append", `${i};`, i, Number.POSITIVE_INFINITY));

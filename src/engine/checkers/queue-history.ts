@@ -41,13 +41,15 @@ export function checkQueueHistory({ enqueues, removals, unknownRemovals }: Queue
   const elementOf = (value: string): Element => {
     let element = elements.get(value);
     if (element === undefined) {
-      const [enqueues, removals] = [new Pending(), new Pending()];
+      const enqueues = new Pending();
+      const removals = new Pending();
       element = { value, enqueues, removals, added: 0, acknowledged: 0, out: 0, missedLine: null };
       elements.set(value, element);
     }
     return element;
   };
-  let [spareDequeues, hasUnknownDrain] = [0, false];
+  let spareDequeues = 0;
+  let hasUnknownDrain = false;
   const beginEnqueues = starter(enqueues, ({ element: value, returnedAt }) => {
     const element = elementOf(value);
     element.added++;
@@ -61,7 +63,8 @@ export function checkQueueHistory({ enqueues, removals, unknownRemovals }: Queue
     else spareDequeues++;
   });
   const acknowledged = enqueues.filter(({ returnedAt }) => Number.isFinite(returnedAt));
-  let [due, unchecked] = [0, 0];
+  let due = 0;
+  let unchecked = 0;
   const findings = (violation: CollectionFindings["violation"]): CollectionFindings => ({
     violation,
     hasShownElement: removals.some(({ elements }) => elements.length > 0),

@@ -3,7 +3,8 @@ import { randomInt } from "../simulator/random.ts";
 import { SearchStop } from "./types.ts";
 
 /** The most choices in one step, and the most combinations of their values. */
-const [CHOICES_MAX, COMBINATIONS_MAX] = [64, 100_000];
+const CHOICES_MAX = 64;
+const COMBINATIONS_MAX = 100_000;
 const NONE: readonly number[] = [];
 
 /** Decides the choices of steps, so that a search can try every combination of their values. */

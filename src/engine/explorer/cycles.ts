@@ -20,7 +20,9 @@ export function graphOf(successors: readonly (readonly number[])[]): Graph {
  */
 export function cyclicComponents({ starts, targets }: Graph, isIncluded: (node: number) => boolean): number[][] {
   const count = starts.length - 1;
-  const [order, low, edge] = [new Int32Array(count), new Int32Array(count), new Int32Array(count)];
+  const order = new Int32Array(count);
+  const low = new Int32Array(count);
+  const edge = new Int32Array(count);
   const components: number[][] = [];
   const open: number[] = [];
   const path: number[] = [];

@@ -84,7 +84,8 @@ describe("two-phase commit", () => {
 
   test("a search that reaches its limit of states gives way", () => {
     const suite = twoPhaseCommit(5) as AnySuite;
-    const [properties, exploration] = [suite.properties, suite.exploration!];
+    const properties = suite.properties;
+    const exploration = suite.exploration!;
     const limits = {
       bytesMax: 2 ** 30,
       statesMax: 1000,

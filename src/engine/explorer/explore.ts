@@ -271,7 +271,10 @@ class Attempt<Op> {
 
   #search(): "complete" | "violated" {
     const { exploration, bytesMax, collect, collectedMax } = this.#options;
-    const [space, ids, judge, meter] = [this.#space, this.#ids, this.#judge, this.#meter];
+    const space = this.#space;
+    const ids = this.#ids;
+    const judge = this.#judge;
+    const meter = this.#meter;
     if (exploration.fold !== undefined && this.#precision.hasHistory)
       throw new SearchStop("unsupported", "a search with a fold cannot keep the history of the clients");
     let collected = 0;

@@ -41,7 +41,8 @@ export class Folds {
 
   /** Returns the change between two states of a machine, or null if the fold sees none. */
   changeOf(from: Pooled | null, to: Pooled): Change | null {
-    const [before, after] = [from && this.#viewOf(from), this.#viewOf(to)];
+    const before = from && this.#viewOf(from);
+    const after = this.#viewOf(to);
     return before === after ? null : this.#changes.get(`${before?.id} ${after.id}`, (id) => ({ id, before, after }));
   }
 

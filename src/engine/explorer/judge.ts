@@ -31,7 +31,8 @@ const refuseRead = (): never => {
   throw new UnknownArgument();
 };
 const unknownArgument = () => new Proxy({}, { get: refuseRead, has: refuseRead, ownKeys: refuseRead }) as never;
-const [UNKNOWN, OTHER_UNKNOWN] = [unknownArgument(), unknownArgument()];
+const UNKNOWN = unknownArgument();
+const OTHER_UNKNOWN = unknownArgument();
 
 const STEP_HOOKS = ["onBoot", "onStep", "onSend", "onCrash"];
 

@@ -31,7 +31,8 @@ export class Orbits {
 
   /** Restarts the search without symmetry if `judge` suspects an image of a state that it has accepted. */
   check(row: Int32Array, judge: (image: Int32Array) => Suspicion | null): void {
-    const [judged, image] = [this.#judged, this.#image];
+    const judged = this.#judged;
+    const image = this.#image;
     const judgeImage = (swap: Swap) => {
       const suspicion = judge(image);
       if (suspicion !== null) swap.refuse(`are not alike for ${suspicion.property}`);

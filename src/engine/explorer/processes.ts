@@ -100,7 +100,8 @@ export interface Outcome {
 const OTHER_BOOTS = [2, 3, 4, 1000];
 const NONE: readonly never[] = [];
 /** The estimated sizes of an outcome, and of an entry in a table of outcomes. */
-const [OUTCOME_BYTES, ENTRY_BYTES] = [200, 32];
+const OUTCOME_BYTES = 200;
+const ENTRY_BYTES = 32;
 
 export class Processes {
   /** The time for the next steps that read the clock. */

@@ -40,7 +40,8 @@ const REACH_DOUBTS_MAX = 500;
 /** How often a field must have grown on a path to be named as the cause of a search that does not end. */
 const GROWTHS_MIN = 7;
 const INPUTS: readonly Stimulus["kind"][] = ["message", "timer", "request"];
-const [SLEEP_CHUNK_BITS, SLEEP_CHUNK] = [14, 1 << 14];
+const SLEEP_CHUNK_BITS = 14;
+const SLEEP_CHUNK = 1 << 14;
 
 /**
  * A breadth-first search of all states, which checks the safety properties in each.

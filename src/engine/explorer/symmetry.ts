@@ -84,11 +84,13 @@ export class Swap {
   /** Takes the swapped version of a step, and records the images of all that the step leads to. */
   mirror({ local, stimulus }: Origin): void {
     const { processes } = this.#space.rules;
-    const [imageLocal, imageStimulus] = [this.#local(local), this.#stimulus(stimulus)];
+    const imageLocal = this.#local(local);
+    const imageStimulus = this.#stimulus(stimulus);
     if (stimulus.kind === "timer" && !imageLocal.firings.includes(imageStimulus)) this.refuse("set different timers");
     const whole = local.whole[stimulus.id];
     if (whole !== undefined) {
-      const [all, images] = [alternativesOf(whole), alternativesOf(processes.whole(imageLocal, imageStimulus))];
+      const all = alternativesOf(whole);
+      const images = alternativesOf(processes.whole(imageLocal, imageStimulus));
       if (images.length !== all.length) this.refuse("have different choices");
       for (const [i, outcome] of all.entries()) this.#link(outcome, images[i]!);
     }

@@ -36,7 +36,8 @@ export interface TimedEvent {
   readonly after: readonly (number | Deadline)[];
 }
 
-const [BELOW_ZERO, UP_TO_ZERO] = [0, 1];
+const BELOW_ZERO = 0;
+const UP_TO_ZERO = 1;
 const NO_BOUND = Number.POSITIVE_INFINITY;
 
 export class Zones {

@@ -94,7 +94,8 @@ export class CausalPast {
       return all.filter((line) => !folded.has(line));
     }
     const selected: TracedLine[] = [];
-    const [visited, texts] = [new Set<TracedStep>(), new Set<string>()];
+    const visited = new Set<TracedStep>();
+    const texts = new Set<string>();
     const byDistance: TracedStep[][] = [[...starts]];
     const reach = (step: TracedStep, distance: number) => {
       byDistance[distance] ??= [];

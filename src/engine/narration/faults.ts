@@ -100,12 +100,14 @@ function faultLine({ targets, others }: FaultEvent, what: string, weight: Weight
  * line, such as `starts`.
  */
 function describeFault({ fault, targets, others }: FaultEvent): readonly [start: string, end?: string] {
-  const [target, other] = [joinNames(targets, 4), joinNames(others, 4)];
+  const target = joinNames(targets, 4);
+  const other = joinNames(others, 4);
   const ms = durationMsOf(fault) ?? 0;
   const time = ms === 0 ? "a moment" : formatMicros(ms * 1000);
   const link = `network from ${target} to ${other}`;
   const peer = others.length === 0 ? "" : ` with ${other}`;
-  const [linkHealed, healed] = [`the ${link} is normal again`, `${target} works normally again`];
+  const linkHealed = `the ${link} is normal again`;
+  const healed = `${target} works normally again`;
   switch (fault.kind) {
     case "crash":
       return [`power failure on ${target}'s host for ${time}${fault.torn ? ", in the middle of a write" : ""}`];

@@ -140,7 +140,8 @@ function aliasesOf(named: ReadonlySet<string>, lines: readonly StoryLine[]): Rea
 /** Whether a text contains a whole name: `m1` is neither in `m12` nor in `m1/a`. */
 export function mentionsName(name: string, text: string, part = /[\p{L}\p{N}_/-]/u): boolean {
   for (let at = text.indexOf(name); at >= 0; at = text.indexOf(name, at + 1)) {
-    const [before, after] = [text.charAt(at - 1), text.charAt(at + name.length)];
+    const before = text.charAt(at - 1);
+    const after = text.charAt(at + name.length);
     if (!part.test(before) && !part.test(after)) return true;
   }
   return false;

@@ -31,7 +31,8 @@ export class StateNarrator {
    * @param isStart whether the process has just started. The line then compares with its state before it stopped
    */
   tell(who: ProcessId, state: unknown, isStart = false): readonly NarratedLine[] {
-    const [before, after] = [this.#last.get(who), stateJson(state)];
+    const before = this.#last.get(who);
+    const after = stateJson(state);
     this.#last.set(who, after);
     if (before === undefined || before === after) return [];
     const changes = changesOf(JSON.parse(before, showBuffers), JSON.parse(after, showBuffers), "");
@@ -72,11 +73,13 @@ export function overlaps(one: string, other: string): boolean {
 }
 
 function changesOf(before: unknown, after: unknown, path: string): Change[] {
-  const [was, is] = [JSON.stringify(before), JSON.stringify(after)];
+  const was = JSON.stringify(before);
+  const is = JSON.stringify(after);
   if (was === is) return [];
   const whole = [{ path, text: `${path} ${show(before)} → ${show(after)}`.trimStart() }];
   if (Array.isArray(before) && Array.isArray(after)) {
-    const [old, now] = [fieldsOfPairs(before), fieldsOfPairs(after)];
+    const old = fieldsOfPairs(before);
+    const now = fieldsOfPairs(after);
     if (old !== null && now !== null) return changesOf(old, now, path);
     const differs = before.findIndex((item, i) => JSON.stringify(item) !== JSON.stringify(after[i]));
     if (differs < 0) return [{ path, text: `${path} gains ${show(after.slice(before.length))}` }];
@@ -86,7 +89,8 @@ function changesOf(before: unknown, after: unknown, path: string): Change[] {
     ];
   }
   if (!isObject(before) || !isObject(after)) return whole;
-  const [old, now] = [new Map(Object.entries(before)), new Map(Object.entries(after))];
+  const old = new Map(Object.entries(before));
+  const now = new Map(Object.entries(after));
   const parts = [...new Set([...old.keys(), ...now.keys()])].flatMap((field) =>
     changesOf(old.get(field), now.get(field), pathTo(path, field)),
   );

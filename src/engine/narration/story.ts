@@ -207,7 +207,8 @@ export class Story {
     const lines = [...this.#changes, ...this.#others].filter(({ event }) => event <= incident.event);
     const inOrder = lines.toSorted(byPosition);
     const cited: readonly TracedLine[] = this.#citations.of(incident, inOrder);
-    const [faults, requests] = [this.#faults.of(incident), this.#citations.requests(incident)];
+    const faults = this.#faults.of(incident);
+    const requests = this.#citations.requests(incident);
     const repeats = new RepeatCounter(inOrder);
     if (incident.reads !== undefined) {
       const caused = this.#causalPast(inOrder, incident, incident.reads, cited);

@@ -436,7 +436,8 @@ function adviceLines(
   omitted: number,
 ): string[] {
   const { stoppedBy, suites, violations, faults, profile } = result;
-  const [isOfSearches, generated] = [isVerification(result), hasGeneratedRuns(result)];
+  const isOfSearches = isVerification(result);
+  const generated = hasGeneratedRuns(result);
   const next: string[] = [];
   if (violations.length > 0)
     next.push("Run a replay command to see the cause. With --save, it keeps a regression test.");

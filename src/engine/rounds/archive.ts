@@ -71,7 +71,8 @@ const DETOUR_MAX = 3;
 /** The number of random situations among which the rarest is picked. */
 const CANDIDATES = 8;
 /** How much a plan that has met a situation, and a pick of it, add to the cost of picking it. */
-const [MEETING_COST, PICK_COST] = [0.3, 3];
+const MEETING_COST = 0.3;
+const PICK_COST = 3;
 /** The share of the picks that take the latest plan. The shortest one may have a round that rules out a violation. */
 const LATEST_SHARE = 0.3;
 /** The share of the picks that go to kinds of step. */

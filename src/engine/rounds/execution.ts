@@ -29,7 +29,8 @@ export interface PathEvent extends Pick<Move, "kind" | "process" | "sender" | "w
 }
 
 /** An execution ends after this many events or messages, so that its script stays within the simulator's limits. */
-const [EVENTS_MAX, MESSAGES_MAX] = [700, 1500];
+const EVENTS_MAX = 700;
+const MESSAGES_MAX = 1500;
 
 /**
  * Executes a system without the simulator, its queue and its monitors, and can be forked cheaply. It follows the rules

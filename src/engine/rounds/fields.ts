@@ -81,7 +81,8 @@ export function relationOf(one: FieldSummary, other: FieldSummary): number {
   if (other.items === null) return 4;
   if (digest === other.digest) return 0;
   const longer = order(items.length, other.items.length);
-  const [own, others] = [value as readonly unknown[], other.value as readonly unknown[]];
+  const own = value as readonly unknown[];
+  const others = other.value as readonly unknown[];
   for (let i = 0; i < items.length && i < other.items.length; i++) {
     if (items[i] === other.items[i]) continue;
     return 20 + 9 * longer + 3 * order(own[i], others[i]) + order(own.at(-1), others.at(-1));
@@ -93,9 +94,11 @@ export function relationOf(one: FieldSummary, other: FieldSummary): number {
 /** Returns a hash of the top-level fields that a step has visibly changed, and of their directions. */
 export function changeOf(before: unknown, after: unknown): number {
   if (!isComposite(before) || !isComposite(after)) return order(after, before);
-  let [change, position] = [0, 0];
+  let change = 0;
+  let position = 0;
   for (const key in after) {
-    const [old, value] = [fieldOf(before, key), fieldOf(after, key)];
+    const old = fieldOf(before, key);
+    const value = fieldOf(after, key);
     position++;
     if (old === value) continue;
     let direction = order(sizeOf(value), sizeOf(old));

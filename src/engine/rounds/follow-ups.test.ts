@@ -10,7 +10,9 @@ import type { Habits } from "./play.ts";
 import { CALM, drawMixture, type Round } from "./round.ts";
 
 const IDS = ["a", "b", "c"];
-const [A, B, C] = [0, 1, 2];
+const A = 0;
+const B = 1;
+const C = 2;
 
 /** A process leads from its timeout until it hears of a later view. It takes any acknowledgement for that of its request. */
 const machine = defineMachine({

@@ -51,7 +51,8 @@ export class FollowUps {
       if (!draws.chance(share)) continue;
       const copy = course.copy();
       const calm = { ...this.#calm(copy, process), group: ~(1 << leader) };
-      const [flushes, addsLate] = [draws.chance(0.5), draws.chance(LATE_SHARES.challenger)];
+      const flushes = draws.chance(0.5);
+      const addsLate = draws.chance(LATE_SHARES.challenger);
       if (copy.add({ ...calm, kind: "takeover", resumes: false, flushes, addsLate }, false) === null) continue;
       copy.add({ ...calm, kind: "resume" });
       if (hasAnswered) copy.add({ ...calm, ...ONE_REQUEST, requestKind: draws.bits() });

@@ -11,8 +11,10 @@ import { crashPointsOf } from "./partial-steps.ts";
 import type { Habits } from "./play.ts";
 import { CALM, drawMixture } from "./round.ts";
 
-const [PLANS, ROUNDS] = [16, 6];
-const [TAKEOVER_PLANS, TAKEOVERS] = [10, 2];
+const PLANS = 16;
+const ROUNDS = 6;
+const TAKEOVER_PLANS = 10;
+const TAKEOVERS = 2;
 const TAKEOVER_WORK_MAX = 2000;
 const OUTAGES = { advantageMin: 1.3, share: 0.8 };
 const TICKS_MAX = 40;

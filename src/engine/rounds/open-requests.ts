@@ -52,7 +52,8 @@ function shapeOfRequest({ input }: PathEvent): number {
 }
 
 function compareReceivers(event: PathEvent, latest: PathEvent): number {
-  const [own, others] = [receiversOf(event), receiversOf(latest)];
+  const own = receiversOf(event);
+  const others = receiversOf(latest);
   return mix(own.length, own.filter((id) => others.includes(id)).length);
 }
 

@@ -15,7 +15,8 @@ import { drawMixture, mutate, type Round, type Style } from "./round.ts";
 /** The number of plans from which the search learns the important fields. */
 const SAMPLE_PLANS = 12;
 /** The number of rounds of a plan from the start, and the number that a variant adds to a known plan. */
-const [FRESH_ROUNDS, ADDED_ROUNDS] = [24, 8];
+const FRESH_ROUNDS = 24;
+const ADDED_ROUNDS = 8;
 const SUCCESSIONS_SHARE = 0.6;
 /** How often the search begins a new plan, and does not vary a known one. */
 const FRESH_SHARES: Readonly<Record<Style, number>> = { mixed: 0.15, successions: 0.6 };
@@ -32,7 +33,8 @@ const THOROUGH_SHARE = 0.1;
 /** The factors from the rarity of a situation to the probability of follow-ups. */
 const FOLLOW_UPS = { ofStep: 0.6, ofRequests: 2 };
 /** How often the latest waiting follow-ups come before another plan, and how many may wait. */
-const [FOLLOW_UP_SHARE, WAITING_MAX] = [0.8, 200];
+const FOLLOW_UP_SHARE = 0.8;
+const WAITING_MAX = 200;
 /** The number of steps that judging a plan counts as. */
 const PLAN_OVERHEAD = 10;
 

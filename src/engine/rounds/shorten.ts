@@ -8,7 +8,8 @@ import type { Judge } from "./judge.ts";
 import { mutate, type Round } from "./round.ts";
 
 /** The search gives up after this many tries without progress for each event of the best plan, or this many steps. */
-const [TRIES_PER_EVENT, STEPS_MAX] = [6, 20_000];
+const TRIES_PER_EVENT = 6;
+const STEPS_MAX = 20_000;
 /** A reader needs as long for a crash, a request or a timeout as for this many deliveries. */
 const INPUT_COST = 3;
 

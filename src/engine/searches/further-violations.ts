@@ -17,7 +17,8 @@ interface ViolatedRun {
 }
 
 /** How often one run is continued, and how many variants may try to avoid its earlier violations. */
-const [CONTINUATIONS_MAX, VARIANTS_MAX] = [3, 6];
+const CONTINUATIONS_MAX = 3;
+const VARIANTS_MAX = 6;
 /** The events that all of these runs may take together, once the suite does not know the consequences. */
 const EVENTS_MAX = 50_000;
 
@@ -31,7 +32,8 @@ export function* furtherViolations(
   scenario: Scenario,
   first: Violation,
 ): Generator<ViolatedRun | string> {
-  let [last, isIndependent] = [first, true];
+  let last = first;
+  let isIndependent = true;
   let tolerates = scenario.tolerates ?? [];
   const budget: Budget = { events: EVENTS_MAX };
   for (let count = 0; count < CONTINUATIONS_MAX; count++) {

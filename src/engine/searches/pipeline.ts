@@ -105,7 +105,8 @@ export class Pipeline {
     const { nowMs = () => 0, selfCheck } = this.#options;
     const startedMs = nowMs();
     const hashes: string[] = [];
-    let [events, violations] = [0, 0];
+    let events = 0;
+    let violations = 0;
     let current: Attempt | undefined;
     try {
       for (current of search.strategy.attempts(job)) {

@@ -208,7 +208,8 @@ longTest("a small campaign makes the first attempts of a large one, so that a re
   const suite = simulation(noisy);
   const hashesOf = (steps: number) =>
     Array.from(screenedRunsOf(suite, baseOf(suite), steps, 8), ({ result }) => result.hash);
-  const [few, many] = [hashesOf(1), hashesOf(12_000)];
+  const few = hashesOf(1);
+  const many = hashesOf(12_000);
   expect(many.length).toBeGreaterThan(few.length);
   expect(many.slice(0, few.length)).toEqual(few);
 });

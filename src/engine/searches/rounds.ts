@@ -24,7 +24,8 @@ const STEPS_PER_SAMPLE = { first: 3000, max: 15_000 };
 /** An event of the simulator costs about as much as this many steps of the search. */
 const EVENT_COST = 4;
 /** A search ends once it has taken this many steps for each situation that it has met, so a small system costs little. */
-const [STEPS_MIN, STEPS_PER_SITUATION] = [5000, 400];
+const STEPS_MIN = 5000;
+const STEPS_PER_SITUATION = 400;
 /** It takes this many times as long in a protocol with leaders, where situations say little about the earlier terms. */
 const LEADERS_FACTOR = 3;
 

@@ -7,7 +7,8 @@ import type { AnySuite } from "../harness/suite/suite.ts";
 import { walksOf } from "./walks.ts";
 
 /** The size of a sample: the steps of its walks, and its timed runs. */
-const [WALK_STEPS, TIMED_RUNS] = [6000, 10];
+const WALK_STEPS = 6000;
+const TIMED_RUNS = 10;
 /** A system with more different steps than this is not small. */
 const STEPS_MAX = 100;
 const SAMPLES_MAX = 3;

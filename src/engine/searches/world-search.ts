@@ -18,7 +18,8 @@ export interface WorldTask extends Job {
 const BYTES_MAX = 2 ** 31;
 
 /** A search gives up at this multiple of its world's usual size, plus a minimum. A bug can make the states endless. */
-const [SIZE_FACTOR, STATES_MIN] = [3, 20_000];
+const SIZE_FACTOR = 3;
+const STATES_MIN = 20_000;
 
 /** The most counterexamples with the same origin that are tried in the whole system. */
 const CONFIRMATIONS_MAX = 4;

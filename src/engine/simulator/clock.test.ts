@@ -13,7 +13,8 @@ describe("HostClock", () => {
     numRuns: 300,
   })("never goes back, whatever happens to its rate, and shows whole microseconds", (first, changes) => {
     const clock = new HostClock(first, 0);
-    let [at, shown] = [0, 0];
+    let at = 0;
+    let shown = 0;
     for (const change of changes) {
       at += change.after;
       if (change.rate !== null) clock.overrideRate(change.rate, at);

@@ -92,7 +92,8 @@ describe("Disk", () => {
     "an fsync takes as long as the profile says, and a fault adds to that",
     (syncMinUs, syncJitterUs, tailDoublingsMax) => {
       const profile = { syncMinUs, syncJitterUs, tailDoublingsMax };
-      const [one, slow] = [disk(7, profile), disk(7, profile)];
+      const one = disk(7, profile);
+      const slow = disk(7, profile);
       slow.slowUs = 5000;
       for (let i = 0; i < 10; i++) {
         const latency = one.syncLatencyUs();

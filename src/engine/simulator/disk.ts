@@ -221,7 +221,8 @@ export function withPieces<T extends MachineTypes>(
   records: readonly T["record"][],
   count: number,
 ): T["durable"] {
-  let [content, left] = [durable, count];
+  let content = durable;
+  let left = count;
   for (const record of records) {
     if (left <= 0) break;
     const pieces = format.pieces(record);

@@ -169,7 +169,8 @@ export class Network<T extends MachineTypes> {
         if (before.datagrams !== null) this.#datagrams(link).sent = before.datagrams.sent;
       }
     this.#held = other.#held.map(({ link, event, atUs }) => {
-      const [from, to] = [processes.find(({ id }) => id === link.from)!, processes.find(({ id }) => id === link.to)!];
+      const from = processes.find(({ id }) => id === link.from)!;
+      const to = processes.find(({ id }) => id === link.to)!;
       return { link: this.link(from, to), event: events.of(event), atUs };
     });
   }

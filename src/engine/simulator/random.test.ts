@@ -39,7 +39,8 @@ describe("draws", () => {
   });
 
   test("of two links are not related", () => {
-    const [one, two] = [streamKey(1, "link/m1/m2"), streamKey(1, "link/m2/m1")];
+    const one = streamKey(1, "link/m1/m2");
+    const two = streamKey(1, "link/m2/m1");
     let both = 0;
     for (let address = 0; address < 10_000; address++)
       if (randomUniform(one, address, 0) < 0.5 && randomUniform(two, address, 0) < 0.5) both++;

@@ -126,7 +126,8 @@ export function firstDifference(
 ): { readonly left: TraceLine | undefined; readonly right: TraceLine | undefined } | null {
   const length = Math.max(left.length, right.length);
   for (let i = 0; i < length; i++) {
-    const [a, b] = [left[i], right[i]];
+    const a = left[i];
+    const b = right[i];
     if (a?.hash !== b?.hash || a?.text !== b?.text || a?.atUs !== b?.atUs || a?.process !== b?.process)
       return { left: a, right: b };
   }

@@ -363,7 +363,8 @@ describe("determinism", () => {
   }
 
   test("the same scenario gives the same trace and hash", () => {
-    const [one, two] = [traced(1), traced(1)];
+    const one = traced(1);
+    const two = traced(1);
     expect(one.lines.length).toBeGreaterThan(400);
     expect(two.lines).toEqual(one.lines);
     expect(two.hash).toBe(one.hash);
@@ -624,7 +625,8 @@ describe("a copy of a world", () => {
   });
 
   test("changes nothing in the world", () => {
-    const [world, untouched] = [start(), start()];
+    const world = start();
+    const untouched = start();
     const copy = world.copy();
     copy.boot("c");
     copy.losePower("a", false);

@@ -62,7 +62,8 @@ const MOVES_PER_COST = 20;
 /** No walk goes on from a point that lies deeper than this number of moves. */
 const MOVES_MAX = 300;
 /** These limits bound the memory of a search to some tens of megabytes. */
-const [SIGNATURES_MAX, FEATURES_MAX] = [200_000, 200_000];
+const SIGNATURES_MAX = 200_000;
+const FEATURES_MAX = 200_000;
 
 /** The signatures that the walks of one search have met. It picks rare ones, from which further walks go on. */
 export class Frontier {
@@ -128,7 +129,8 @@ export class Frontier {
     if (features.length === 0) return null;
     const draw = <Item>(items: readonly Item[], salt: number) =>
       items[(randomBits(key, salt, 3) >>> 1) % items.length]!;
-    let [best, bestCost] = [features[0]!, Number.POSITIVE_INFINITY];
+    let best = features[0]!;
+    let bestCost = Number.POSITIVE_INFINITY;
     for (let i = 0; i < CANDIDATES; i++) {
       const feature = draw(features, i);
       let cost = feature.count;

@@ -174,7 +174,8 @@ export function shapeOfMessage<T extends MachineTypes>(message: Pending<T>): num
 }
 
 /** The probabilities that a prefix is reduced to its causal past, and that some of its moves are deleted. */
-const [SLICED_SHARE, DELETING_SHARE] = [0.7, 0.5];
+const SLICED_SHARE = 0.7;
+const DELETING_SHARE = 0.5;
 /** A prefix loses up to 2 to the power of this many moves in a row. */
 const CHANGE_BITS = 4;
 

@@ -29,7 +29,8 @@ const CUT_OFF = -3;
 const SAME_ISOLATION = 0.4;
 
 /** The shapes of the inputs that are neither messages nor timers. */
-const [BOOT, OPERATION] = [1, 2];
+const BOOT = 1;
+const OPERATION = 2;
 
 /** The limits that all walks of a group share. */
 export interface WalkScope {

@@ -117,7 +117,8 @@ export function guessCommandLines(source: string): CommandLines {
     flags.flatMap((flag) => (argumentOf(flag, isFirst) === null ? [] : `--${flag.name}=${argumentOf(flag, isFirst)}`));
   // A server's only positional argument is nearly always its data directory.
   const positional = /\bp?flag\.Arg\(0\)/.test(source) ? ["/data"] : [];
-  const [args, firstArgs] = [argsOf(false).concat(positional), argsOf(true).concat(positional)];
+  const args = argsOf(false).concat(positional);
+  const firstArgs = argsOf(true).concat(positional);
   const startInOrder = args.join() !== firstArgs.join();
   return {
     args,

@@ -43,7 +43,8 @@ export function findInstallation(project: Project, moduleFolder: string): Instal
   const withKind = (kind: string) => filesWithKind(project, kind);
   const foldersOf = (some: readonly string[]) => some.map(dirname).filter((folder) => folder !== ".");
   const named = (names: readonly string[]) => files.filter((path) => names.includes(basename(path)));
-  const [bindings, deployments] = [withKind("(Cluster)?RoleBinding"), withKind("Deployment")];
+  const bindings = withKind("(Cluster)?RoleBinding");
+  const deployments = withKind("Deployment");
   const places = new Set([
     ...(kubebuilderConfigAt(join(project.root, "config")) === null ? [] : ["config"]),
     ...deployments.filter((path) => bindings.includes(path)),
@@ -133,7 +134,8 @@ function switchesOfDefinitions(project: Project, chart: string): readonly string
 
 /** Adds files with definitions that an installation lacks. Many projects apply them in a step of their own. */
 function withDefinitions(project: Project, installation: Installation, files: Iterable<string>): Installation {
-  const [paths, objects] = [[...installation.paths], [...installation.objects]];
+  const paths = [...installation.paths];
+  const objects = [...installation.objects];
   for (const path of files) {
     const own = readPlace(project, path).objects;
     const isNew = (one: KubeObject) =>

@@ -102,9 +102,12 @@ function serverOf(project: Project, main: MainPackage): DetectedServer {
   const textsOf = (name: string) => [...new Set([join(folder, name), name])].map((path) => project.text(path));
   const readme = textsOf("README.md").join("\n");
   const isLinearizable = /\blinearizab|strong(ly)?[ -]consisten/i.test(readme);
-  const [guessed, routes, port] = [guessCommandLines(source), guessRoutes(source), portIn(readme)];
+  const guessed = guessCommandLines(source);
+  const routes = guessRoutes(source);
+  const port = portIn(readme);
   const flags = flagsIn(source);
-  const [names, flagNames] = [[basename(folder), basename(module)], flags.map(({ name }) => name)];
+  const names = [basename(folder), basename(module)];
+  const flagNames = flags.map(({ name }) => name);
   const isFile = (path: string) => project.has(join(folder, path)) || project.has(join(path));
   const documented = ["Procfile", "README.md"]
     .flatMap(textsOf)

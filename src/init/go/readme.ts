@@ -127,7 +127,8 @@ function exampleIn(line: string): Example | null {
  */
 function templatesOf(write: Example, read: Example, routes: readonly string[]): Routes["keyValue"] {
   const text = `${write.path} ${write.body ?? ""}`;
-  const [key, written] = [read.path.match(WORD)?.at(-1), [...(text.match(WORD) ?? [])]];
+  const key = read.path.match(WORD)?.at(-1);
+  const written = [...(text.match(WORD) ?? [])];
   const value = NAMED_VALUE.exec(text)?.[1] ?? written.at(-1);
   const isWrite = write.body === undefined ? NAMED_VALUE.test(write.path) : !write.body.startsWith("@");
   if (!isWrite || read.method !== "GET" || key === undefined || value === undefined || key === value) return null;

@@ -51,11 +51,13 @@ export function guessRoutes(source: string): Routes {
     const withKey = ofMethod.find(({ path }) => path.search(PARAMETER) >= 0);
     return [...ofMethod, ...any].find(({ path }) => name.test(path)) ?? withKey ?? ofMethod[0] ?? any[0];
   };
-  const [write, read] = [find(/\b(set|put|write)\b/i, ["PUT", "POST"]), find(/\b(get|read)\b/i, ["GET"])];
+  const write = find(/\b(set|put|write)\b/i, ["PUT", "POST"]);
+  const read = find(/\b(get|read)\b/i, ["GET"]);
   if (write === undefined || read === undefined) return { all, plainPath, keyValue: null };
   const inQuery = (name: string) => new RegExp(`(?:Get|Query|QueryParam|FormValue)\\("(${name})"\\)`).exec(source)?.[1];
   const inJson = (name: string) => new RegExp(`json:"(${name})[",]`).exec(source)?.[1];
-  const [key, value] = [inQuery("key|k"), inQuery("value|val|v")];
+  const key = inQuery("key|k");
+  const value = inQuery("value|val|v");
   const fields = { key: inJson("[kK]ey"), value: inJson("[vV]alue|val") };
   const pathOf = (path: string) => {
     const placeholders = ["$(KEY)", "$(VALUE)"];

@@ -155,7 +155,8 @@ function covering(
   const usable = (forUsers.length > 0 ? forUsers : relevant).sort((a, b) => a.length - b.length);
   const topicCountOf = (some: readonly Example[]) => new Set(some.flatMap(topicsOf)).size;
   const folders = [...groupBy(usable, ({ path, isFile }) => `${isFile} ${dirname(path)}`).values()];
-  const [counts, names] = [new Map<string, number>(), new Set<string>()];
+  const counts = new Map<string, number>();
+  const names = new Set<string>();
   return folders
     .sort((a, b) => rankOf(a[0]!) - rankOf(b[0]!) || topicCountOf(b) - topicCountOf(a))
     .flatMap((folder) => {

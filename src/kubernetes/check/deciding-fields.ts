@@ -135,7 +135,8 @@ export function causeOf(incident: Incident, object: KubeObject, figures: Figures
       "budget",
     );
   if (isDown && !isPlanned) {
-    const [place, what] = [parts.includes("zone-lost") ? "zone" : "node", readyMin === 0 ? "all" : "most"];
+    const place = parts.includes("zone-lost") ? "zone" : "node";
+    const what = readyMin === 0 ? "all" : "most";
     return cause(
       `${TEMPLATE}.topologySpreadConstraints`,
       ` (${what} of its pods are in one ${place})`,

@@ -114,7 +114,10 @@ export function runExperiment(
   const rejectedPods = new RejectedPods();
   let rejection: Rejection | undefined;
   let waiting = course.next();
-  let [recoveredSince, changedAt, before, seen] = [start, start, "", -1];
+  let recoveredSince = start;
+  let changedAt = start;
+  let before = "";
+  let seen = -1;
   let timersMs: number | undefined;
   let early: readonly ServiceFigures[] | undefined;
   const isQuiet = () => {
@@ -226,7 +229,8 @@ function statusesOf(trial: Trial, services: readonly EntryPoint[], shares: reado
  * such as the forced detach of a volume.
  */
 function runningTimersSeconds(trial: Trial, meter: OutageMeter, { workloads, application }: MeasuredSubjects): number {
-  const [{ lost }, disks] = [trial, attachedDisks(trial)];
+  const { lost } = trial;
+  const disks = attachedDisks(trial);
   const seconds = workloads.flatMap(({ object, name, wanted }) => {
     const pods = meter.podsOf(name);
     const start = application?.programs.get(displayName(name))?.start?.value.seconds ?? 0;

@@ -269,7 +269,9 @@ describe("a lost node", () => {
       metadata: { name: "policy" },
       webhooks: [
         {
-          ...{ name: "policy.example.com", admissionReviewVersions: ["v1"], sideEffects: "None" },
+          name: "policy.example.com",
+          admissionReviewVersions: ["v1"],
+          sideEffects: "None",
           clientConfig: { service: { name: "policy", namespace: "default", port: 80 } },
           rules: [{ apiGroups: [""], apiVersions: ["v1"], operations: ["CREATE"], resources: ["pods"] }],
           ...more,

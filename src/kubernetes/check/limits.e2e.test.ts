@@ -65,7 +65,8 @@ test("a real outage ranks above a worker's worst placement, and a Pod that runs 
 });
 
 test("a limit for all Services is undecided if there are only workers, unless something else limits them", async () => {
-  const [objects, options] = [[...nodesIn("a"), worker()], { incidents: ["pod-killed"], maxOutage: 30 }];
+  const objects = [...nodesIn("a"), worker()];
+  const options = { incidents: ["pod-killed"], maxOutage: 30 };
   const { result } = await check(objects, options);
   expect(result.verdict).toBe("unknown");
   expect(scopeInWords(result)).toContain("(--max-outage) applies to nothing");

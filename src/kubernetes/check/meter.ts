@@ -339,7 +339,8 @@ export class OutageMeter {
   }
 
   get services(): readonly ServiceFigures[] {
-    const [guessed, alone] = [this.#guessedRequests.figures, this.#ownRequests.figures];
+    const guessed = this.#guessedRequests.figures;
+    const alone = this.#ownRequests.figures;
     const withLikely = this.#likelyRequests.figures;
     return this.#requests.figures.map((figures, i) => {
       const known = figures.causedBy?.map(displayName) ?? [];

@@ -39,7 +39,8 @@ export class Timeline {
       const { uid, name } = pod.metadata;
       const before = this.#pods.get(uid);
       if (before === pod) continue;
-      const [isReady, wasReady] = [isPodReady(pod), before !== undefined && isPodReady(before)];
+      const isReady = isPodReady(pod);
+      const wasReady = before !== undefined && isPodReady(before);
       if (isDeleting(pod) && (before === undefined || !isDeleting(before)))
         this.add(atMs, name, isPreempted(pod) ? "preempted by a pod of higher priority" : "deleted");
       else if (isReady !== wasReady)

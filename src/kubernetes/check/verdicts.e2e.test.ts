@@ -136,7 +136,8 @@ test("a missing readiness probe is the cause if a rollout outruns a quorum", asy
     const files = { "seatrial.expect": "StatefulSet store: { quorum: true }" };
     return (await check(store, { incidents: ["rollout"] }, files)).result;
   };
-  const [without, probed] = [await resultWith({}), await resultWith({ readinessProbe: { tcpSocket: { port: 80 } } })];
+  const without = await resultWith({});
+  const probed = await resultWith({ readinessProbe: { tcpSocket: { port: 80 } } });
   expect(without.risks).toMatchObject([{ seconds: 2, cause: expect.stringContaining("readinessProbe") }]);
   expect(probed.incidents[0]!.services).toMatchObject([{ outageSeconds: 0 }]);
 });

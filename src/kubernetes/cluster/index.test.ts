@@ -85,7 +85,8 @@ test("an object that says too little is refused", () => {
 longTest("a copy goes on as the cluster would, and what happens to one does not touch the other", () => {
   const cluster = startCluster({ nodes: 2, objects: [WEB] });
   cluster.run(20_000);
-  const [same, broken] = [cluster.copy(), cluster.copy()];
+  const same = cluster.copy();
+  const broken = cluster.copy();
   broken.world.losePower(broken.world.resolveAll("node-1")[0]!.id, false);
   for (const one of [cluster, same, broken]) one.run(60_000);
   expect(same.world.hash.digest()).toBe(cluster.world.hash.digest());

@@ -51,7 +51,8 @@ export function objectsNamedIn(text: string, recording: Recording, event: number
       : [...ownersOf(owner, [...below, object]), object];
   };
   const chains = [...named].map((object) => ownersOf(object));
-  const [needed, roots] = [new Set(chains.flat()), new Set(chains.map(([root]) => root))];
+  const needed = new Set(chains.flat());
+  const roots = new Set(chains.map(([root]) => root));
   const pathOf = (chain: readonly KubeObject[]) =>
     [roots.has(chain[0]) ? 0 : 1, ...chain.map(({ kind, metadata }) => `${kind} ${metadata.name}`)].join("\0");
   return all

@@ -57,7 +57,8 @@ export abstract class ClusterPage {
     const latest = () => ({ workloads: workloadsOf(this.cluster), masters: controlPlaneSummary(world.processes) });
     const sight = this.#summary === null ? null : { ...this.#summary, ...latest(), ...faults };
     this.#summary = null;
-    const [news, printed] = [this.feed.splice(0), this.console.taken()];
+    const news = this.feed.splice(0);
+    const printed = this.console.taken();
     return { kind: "state", nowMs: this.cluster.nowMs, events: world.events, sight, news, printed };
   }
 

@@ -177,7 +177,8 @@ function ofPod(pod: Pod, before: Pod | null): readonly Report[] {
 
 function ofReplicaSet(set: ReplicaSet, before: ReplicaSet | null): readonly Report[] {
   const owner = controllerOf(set);
-  const [from, to] = [before?.spec.replicas ?? 0, set.spec.replicas ?? 0];
+  const from = before?.spec.replicas ?? 0;
+  const to = set.spec.replicas ?? 0;
   if (owner?.kind !== "Deployment" || from === to) return [];
   const { apiVersion, kind, name, uid } = owner;
   const { namespace = "" } = set.metadata;

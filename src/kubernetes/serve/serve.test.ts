@@ -162,7 +162,8 @@ test("a Clock lets time pass at once, pauses it, and gives it a speed", () => {
     served.create("clocks.seatrial.io", object);
   };
   const passed = (clientsMs: number) => {
-    const [from, until] = [world.now, served.nowUs + clientsMs * 1000];
+    const from = world.now;
+    const until = served.nowUs + clientsMs * 1000;
     served.until(() => served.nowUs >= until, clientsMs + 100);
     return (world.now - from) / 1e6;
   };

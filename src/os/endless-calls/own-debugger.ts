@@ -32,7 +32,8 @@ export class OwnDebugger {
   /** Returns the places for breakpoints in a running function, in source order, for each loaded copy of its file. */
   locationsIn(site: NodeJS.CallSite): readonly (readonly Debugger.Location[])[] {
     type Answer = Debugger.GetPossibleBreakpointsReturnType;
-    const [lineNumber, columnNumber] = [site.getEnclosingLineNumber()! - 1, site.getEnclosingColumnNumber()! - 1];
+    const lineNumber = site.getEnclosingLineNumber()! - 1;
+    const columnNumber = site.getEnclosingColumnNumber()! - 1;
     return (this.#scripts.get(site.getScriptHash()) ?? []).map((scriptId) => {
       const range = { start: { scriptId, lineNumber, columnNumber }, restrictToFunction: true };
       return this.#post<Answer>("Debugger.getPossibleBreakpoints", range)?.locations ?? [];

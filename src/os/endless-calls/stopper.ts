@@ -195,7 +195,8 @@ function tickOf({ scriptId, lineNumber, columnNumber = 0 }: Debugger.Location): 
 /** Returns a number for a function. It is above those of all places, so the watchdog prefers any of its statements. */
 function interruptTickOf(site: NodeJS.CallSite): number {
   const scriptId = `0x${site.getScriptHash().slice(0, 4) || 0}`;
-  const [lineNumber, columnNumber] = [site.getEnclosingLineNumber()!, site.getEnclosingColumnNumber()!];
+  const lineNumber = site.getEnclosingLineNumber()!;
+  const columnNumber = site.getEnclosingColumnNumber()!;
   return 2 ** 52 + tickOf({ scriptId, lineNumber, columnNumber });
 }
 

@@ -96,7 +96,8 @@ describe("a client function", () => {
       assert.equal(Date.parse(new Date().toISOString()) - start, 9000);
       await get(`/${Math.random()}/${start}`);
     };
-    const [first, second] = [await run(client), await run(client)];
+    const first = await run(client);
+    const second = await run(client);
     expect(first.clients).toMatchObject({ answers: { 200: 1 }, clients: { finished: 1 } });
     expect(second.hash).toBe(first.hash);
   });

@@ -135,7 +135,15 @@ export function createClient(port: ClientPort): Client {
   }
 
   return {
-    ...{ n, host, hosts, headers, shared, send, stream, retry, operation },
+    n,
+    host,
+    hosts,
+    headers,
+    shared,
+    send,
+    stream,
+    retry,
+    operation,
     grpc: (grpc, body, options) => send({ grpc, body }, options),
     get: (path, options) => send({ method: "GET", path }, options),
     delete: (path, options) => send({ method: "DELETE", path }, options),

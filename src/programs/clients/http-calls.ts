@@ -45,10 +45,8 @@ export class HttpCallTracker extends CallTracker<ProgramTypes> {
    * @param onChange is called for each piece of the response and at its end, possibly in the middle of a step
    */
   open(client: string, id: RequestId, host: ProcessId, request: HttpRequest, onChange: () => void): OpenStream {
-    const [messages, body] = [
-      { sent: [], received: [] },
-      { length: 0, ends: [] },
-    ];
+    const messages = { sent: [], received: [] };
+    const body = { length: 0, ends: [] };
     const call = Object.assign(this.ledger.startCall({ id, client, host, request }), { stream: messages });
     this.#streams.set(id, { call, body, ...messages, rest: "", onChange });
     this.deliver(call, { ...request, stream: "open" }, onChange);
@@ -130,7 +128,8 @@ export class HttpCallTracker extends CallTracker<ProgramTypes> {
     const answers: Record<string, number> = {};
     const beforeFaults: Record<string, number> = {};
     const routes: Record<string, Record<string, number>> = {};
-    const [faults, firstFaultMs] = [faultsMs.length, Math.min(...faultsMs)];
+    const faults = faultsMs.length;
+    const firstFaultMs = Math.min(...faultsMs);
     for (const call of this.ledger.history.calls) {
       count(answers, labelOf(call));
       if (call.answer === undefined && !call.stream?.received.length) continue;

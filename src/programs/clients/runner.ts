@@ -152,7 +152,13 @@ export class ClientRunner {
     const { name, ended } = client;
     const latencyUs = (salt: number) => randomInt(client.key, client.waits, salt, LATENCY_US.min, LATENCY_US.max);
     return {
-      ...{ name, n, host, ended, hosts: this.#hosts, shared: this.#shared, ledger: this.#calls.ledger },
+      name,
+      n,
+      host,
+      ended,
+      hosts: this.#hosts,
+      shared: this.#shared,
+      ledger: this.#calls.ledger,
       processes: world.processes.map(({ id }) => id),
       tell: (text) => world.tell(text),
       sleep: (ms) => this.#wait<void>(client, (resume) => resume(Math.round(ms * 1000), undefined)),

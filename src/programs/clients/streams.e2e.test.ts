@@ -114,7 +114,8 @@ describe.skipIf(!HAS_GO)("HTTP/2 and gRPC", { timeout: 300_000 }, () => {
 
   test("messages and metadata may exceed frames and windows", () =>
     finish(GRPC, async (client) => {
-      const [value, token] = ["v".repeat(200_000), "Z".repeat(20_000)];
+      const value = "v".repeat(200_000);
+      const token = "Z".repeat(20_000);
       expect(await client.grpc("Put", { value }, { headers: { token } })).toMatchObject({
         code: "OK",
         headers: { token },
@@ -148,7 +149,8 @@ describe.skipIf(!HAS_GO)("HTTP/2 and gRPC", { timeout: 300_000 }, () => {
   });
 
   test("a stream goes both ways", async () => {
-    const [a, b] = [{ value: "a\n" }, { value: "b" }];
+    const a = { value: "a\n" };
+    const b = { value: "b" };
     const { calls } = await finish(GRPC, async (client) => {
       const echo = await client.stream({ grpc: "Echo", body: a });
       expect(await echo.read()).toEqual(a);
@@ -184,7 +186,8 @@ describe.skipIf(!HAS_GO)("HTTP/2 and gRPC", { timeout: 300_000 }, () => {
 
   test("a simulation file checks a history, and its story shows the messages", async () => {
     const keyValue = { write: { grpc: "Put", body: { value: "$(VALUE)" } }, read: { grpc: "Get" } };
-    const [file, scenario] = [files.at("seatrial.yaml"), files.at("scenario.json")];
+    const file = files.at("seatrial.yaml");
+    const scenario = files.at("scenario.json");
     writeFileSync(file, JSON.stringify({ name: "kv", program, nodes: 1, port: 8080, ...GRPC, keyValue }));
     const generated = { value: [{ pauseMs: 0, writes: true }] };
     const workload = [{ kind: "client", atMs: 100, to: "n1", n: 0, generated }];

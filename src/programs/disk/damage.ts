@@ -20,7 +20,8 @@ export function planDamage(records: readonly DiskRecord[]): ((random: () => numb
     const pick = <T>(items: readonly T[]) => items[below(items.length)]!;
     const node = pick([...new Set(writes.map((write) => write.node))]);
     const write = pick(writes.filter((one) => one.node === node));
-    const [path, size] = [tree.pathOf(node), tree.sizeOf(node)];
+    const path = tree.pathOf(node);
+    const size = tree.sizeOf(node);
     const at = write.at + below(Math.min(write.text.length, size - write.at));
     const start = at - (at % SECTOR_BYTES);
     const end = Math.min(start + SECTOR_BYTES, size);

@@ -52,7 +52,8 @@ function findOverwrites(records: readonly DiskRecord[]): ReadonlySet<Change> {
       allocated.set(record.node, new Set(pages.filter((page) => page * PAGE_BYTES < record.size)));
     } else if (record.op === "write") {
       const pages = allocated.get(record.node) ?? new Set<number>();
-      const [countBefore, end] = [pages.size, record.at + record.text.length];
+      const countBefore = pages.size;
+      const end = record.at + record.text.length;
       for (let page = Math.floor(record.at / PAGE_BYTES); page * PAGE_BYTES < end; page++) pages.add(page);
       allocated.set(record.node, pages);
       if (pages.size === countBefore && end <= tree.sizeOf(record.node)) overwrites.add(record);
@@ -86,7 +87,9 @@ export class Durability {
     const dataSynced = new Set<unknown>();
     const overwrites = findOverwrites(records.some((record) => "isDataOnly" in record) ? [...settled, ...records] : []);
     const latestFirst = records.filter(({ serial }) => serial !== undefined).sort((a, b) => b.serial! - a.serial!);
-    const [synced, failing, subjects] = [new Set<unknown>(), new Set<number>(), new Set<string>()];
+    const synced = new Set<unknown>();
+    const failing = new Set<number>();
+    const subjects = new Set<string>();
     /** Whether an fsync has committed the journal, which holds the metadata in order, up to a later change. */
     let isCommitted = false;
     for (const record of latestFirst) {

@@ -30,7 +30,8 @@ export class FileNarrator {
       ),
     );
     const files = [...this.#tree.files, ...this.#tree.unwrittenFiles].map((node) => {
-      const [was, is] = [written.sizeOf(node), this.#tree.sizeOf(node)];
+      const was = written.sizeOf(node);
+      const is = this.#tree.sizeOf(node);
       const size =
         is > was || was === 0 ? pluralize(is, "byte") : `${is === was ? "all" : `${is} of`} ${pluralize(was, "byte")}`;
       return { isCut: was !== is, text: `${this.#tree.pathOf(node)} with ${size}` };

@@ -5,15 +5,22 @@ import type { FileSystem } from "./durability.ts";
 import { FileTree } from "./file-tree.ts";
 import { losePower } from "./power-failure.ts";
 
-const [ROOT, A, B] = [0, 1, 2];
+const ROOT = 0;
+const A = 1;
+const B = 2;
 /** Each letter fills a sector. */
 const write = (node: number, sector: number, letters: string): DiskRecord => ({
-  ...{ op: "write", node, at: 512 * sector },
+  op: "write",
+  node,
+  at: 512 * sector,
   text: letters.replace(/./g, (letter) => letter.repeat(512)),
 });
 const sync = (node: number): DiskRecord => ({ op: "sync", node });
 const name = (node: number, name: string, old?: string): DiskRecord => ({
-  ...{ op: "entry", directory: ROOT, name, node },
+  op: "entry",
+  directory: ROOT,
+  name,
+  node,
   from: old === undefined ? undefined : { directory: ROOT, name: old },
 });
 const FAILED: DiskRecord = { op: "failedSync", node: A };
@@ -26,7 +33,8 @@ function statesAfter(calls: readonly DiskRecord[], fileSystem: FileSystem = "jou
   const random = () => randomUniform(key, draws++, 0);
   const states = Array.from({ length: 200 }, () => {
     const { records } = losePower(all, { fileSystem, loses: loses as "sectors", random });
-    const [tree, contents] = [new FileTree(records), [[], [], []] as string[][]];
+    const tree = new FileTree(records);
+    const contents = [[], [], []] as string[][];
     for (const record of records)
       if (record.op === "size") contents[record.node].length = record.size / 512;
       else if (record.op === "write")

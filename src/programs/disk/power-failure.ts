@@ -162,7 +162,8 @@ class Writeback {
  * leave a long file with a single defect.
  */
 function drawPattern(count: number, isInOrder: boolean, random: () => number): LossPattern {
-  const [shape, position] = [random(), random()];
+  const shape = random();
+  const position = random();
   let next = 0;
   if (shape < 0.15) return () => true;
   if (shape < 0.45 || isInOrder) return () => next++ >= Math.floor(position * (count + 1));

@@ -27,7 +27,9 @@ function suiteOf(source: string, options: object = {}): AnySuite {
 }
 
 function run(source: string, faults: readonly object[], options?: object) {
-  const [suite, narrator, story] = [suiteOf(source, options), new ProgramNarrator(), [] as string[]];
+  const suite = suiteOf(source, options);
+  const narrator = new ProgramNarrator();
+  const story = [] as string[];
   const phases = { chaosMs: 2000, settleMs: 5000 };
   const data = { suite: "disk", phases, faults: faults.map((fault) => ({ target: "n1", ...fault })) };
   const tell = (entry: TraceEntry<ProgramTypes>) => {

@@ -40,7 +40,8 @@ export function programStorage(fileSystem: FileSystem, builtIn: readonly Process
     },
     failCalls({ id, config }, fault) {
       if (builtIn.includes(id)) return null;
-      const [{ faults }, active] = [diskStateOf(config), { fault, spared: fault.afterCalls ?? 0 }];
+      const { faults } = diskStateOf(config);
+      const active = { fault, spared: fault.afterCalls ?? 0 };
       faults.add(active);
       return () => void faults.delete(active);
     },

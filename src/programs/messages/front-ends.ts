@@ -53,7 +53,8 @@ function statusIn({ exports }: ProgramTypes["state"]): RaftStatus | undefined {
 export function libraryMembers(option: NonNullable<MessageOptions["library"]>, ids: readonly ProcessId[]): FrontEnd {
   const without: readonly string[] = option === true ? [] : option.without;
   const has = (...parts: readonly string[]) => !parts.some((part) => without.includes(part));
-  const [hasReads, hasLog] = [has("write", "read"), has("status", "log")];
+  const hasReads = has("write", "read");
+  const hasLog = has("status", "log");
   if (!hasReads && !has("status")) throw new Error("library: has nothing to check; it needs reads or a status");
   const needed = ["receive", ...["write", "status"].filter((name) => has(name)), ...(hasReads ? ["read"] : [])];
   const readStatus: StatusReader<ProgramTypes, RaftStatus> = ({ id, state }) => {

@@ -7,7 +7,8 @@ const log = { prevIndex: 0, prevTerm: 0, entries: emptyVector() };
 const written = (currentTerm: number, votedFor: string | null) =>
   ({ hardState: { currentTerm, votedFor }, snapshot: null, log }) as unknown as RaftDurable<unknown>;
 const record = (currentTerm: number, votedFor: string): RaftRecord<unknown> => ({
-  ...{ kind: "hardState", hardState: { currentTerm, votedFor } },
+  kind: "hardState",
+  hardState: { currentTerm, votedFor },
 });
 
 test("a second vote in the same term stands out, and so does a write without a sync", () => {

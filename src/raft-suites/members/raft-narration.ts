@@ -133,7 +133,8 @@ function changesOf(
       ...indexes(dropped, lastIndex(before.log)),
     ]);
   roleChange(input, before, after, say);
-  const [was, is] = [newestConfiguration(before).configuration, newestConfiguration(after).configuration];
+  const was = newestConfiguration(before).configuration;
+  const is = newestConfiguration(after).configuration;
   if (was !== is && JSON.stringify(was) !== JSON.stringify(is))
     say(WEIGHT.change, `has a new configuration: ${configurationText(is)}`, memberIds(is));
   if (after.commitIndex > before.commitIndex) {
@@ -273,7 +274,8 @@ export function narrateMemberExit(
   const isLater = currentTerm > hardState.currentTerm;
   if (isLater) lost.push(`term ${currentTerm}`);
   if (votedFor !== null && (isLater || votedFor !== hardState.votedFor)) lost.push(`its vote for ${votedFor}`);
-  const [kept, last] = [Math.max(lastIndex(written), snapshot?.index ?? 0), lastIndex(log)];
+  const kept = Math.max(lastIndex(written), snapshot?.index ?? 0);
+  const last = lastIndex(log);
   if (last > kept) lost.push(entries(kept + 1, last));
   if (lost.length === 0) return [];
   const about = [`term ${currentTerm}`, ...(last > kept ? indexes(kept + 1, last) : [])];

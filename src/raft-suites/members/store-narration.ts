@@ -57,7 +57,8 @@ export function requestText(request: StoreRequest): string {
       return opText(request);
     case "txn": {
       const { compare, success, failure } = request;
-      const [only, op] = [compare[0], success[0]];
+      const only = compare[0];
+      const op = success[0];
       // Most transactions change one key if nobody else has changed it: these have a shorter form.
       if (compare.length === 1 && success.length === 1 && op !== undefined && op.key === only!.key)
         return `${opText(op)} if ${compareText(only!).replace(`(${keyText(op.key)})`, "")}`;

@@ -74,7 +74,8 @@ describe("the Raft suite", () => {
   longTest("a generated run is the same each time, and holds", () => {
     const profile = { ...raftSuite.profiles.quick!, chaosMsMax: 5000 };
     const plan: CampaignPlan = { suite: "raft", profile, seed: 1, runs: 12, shard: { index: 0, of: 1 } };
-    const [one, two] = [runBatch(raftSuite, plan, runNumbersOf(plan)), runBatch(raftSuite, plan, runNumbersOf(plan))];
+    const one = runBatch(raftSuite, plan, runNumbersOf(plan));
+    const two = runBatch(raftSuite, plan, runNumbersOf(plan));
     expect(two).toEqual(one);
     expect([one.violations, one.unknown, one.faults]).toEqual([[], [], []]);
     expect(Object.values(one.sums.struck).reduce((a, b) => a + b, 0)).toBeGreaterThan(10);
@@ -223,7 +224,8 @@ describe("the concerns of monitors", () => {
     };
     for (let run = 0; run < sampleSize({ quick: 2, full: 40 }); run++) {
       const generated = scenarioOf(raftSuite, plan, run);
-      const [some, all] = [runScenario(raftSuite, generated), runScenario(telling, generated)];
+      const some = runScenario(raftSuite, generated);
+      const all = runScenario(telling, generated);
       expect([all.hash, all.verdict, all.reached]).toEqual([some.hash, some.verdict, some.reached]);
     }
   });

@@ -82,7 +82,8 @@ describe("the store suite", () => {
   test("a generated run is the same each time", () => {
     const profile = { ...storeSuite.profiles.quick!, chaosMsMax: 8000 };
     const plan: CampaignPlan = { suite: "store", profile, seed: 1, runs: 12, shard: { index: 0, of: 1 } };
-    const [one, two] = [runBatch(storeSuite, plan, runNumbersOf(plan)), runBatch(storeSuite, plan, runNumbersOf(plan))];
+    const one = runBatch(storeSuite, plan, runNumbersOf(plan));
+    const two = runBatch(storeSuite, plan, runNumbersOf(plan));
     expect(two).toEqual(one);
     expect([one.violations, one.unknown, one.faults]).toEqual([[], [], []]);
     expect(Object.values(one.sums.struck).reduce((a, b) => a + b, 0)).toBeGreaterThan(10);
@@ -318,7 +319,8 @@ describe("the concerns of monitors", () => {
     };
     for (let run = 0; run < 30; run++) {
       const generated = scenarioOf(storeSuite, plan, run);
-      const [some, all] = [runScenario(storeSuite, generated), runScenario(telling, generated)];
+      const some = runScenario(storeSuite, generated);
+      const all = runScenario(telling, generated);
       expect([all.hash, all.verdict, all.reached]).toEqual([some.hash, some.verdict, some.reached]);
     }
   });

@@ -140,7 +140,8 @@ function filesOfFolder(folder: string, current: string): BaseFiles {
     foldersUpFrom(from)
       .map((above) => join(above, "node_modules", "seatrial"))
       .find(isDirectory);
-  const [ofBase, ofChange] = [installed(folder), installed(current)];
+  const ofBase = installed(folder);
+  const ofChange = installed(current);
   if (!isRelated && ofChange !== undefined && (ofBase === undefined || ofBase === ofChange))
     throw new Error("its packages are not installed");
   return {

@@ -41,7 +41,8 @@ export function planLinks(top: string, folders: readonly string[]): Links {
   const links = new Map<string, string>();
   const add = (from: string, to: string) => {
     for (const name of packagesIn(join(from, "node_modules"))) {
-      const [path, target] = [join(to, "node_modules", name), realpathSync(join(from, "node_modules", name))];
+      const path = join(to, "node_modules", name);
+      const target = realpathSync(join(from, "node_modules", name));
       if (!links.has(path)) links.set(path, ownPath(top, target) ?? target);
     }
   };

@@ -66,7 +66,8 @@ export class Counterexamples {
    * @param plan generates the scenario if the file has only a run number
    */
   get(id: string, suite: AnySuite, plan: CampaignPlan): Scenario | null {
-    const [word, run] = [this.#encoded.get(id), this.#runs.get(id)];
+    const word = this.#encoded.get(id);
+    const run = this.#runs.get(id);
     if (word === undefined && run !== undefined) return scenarioOf(suite, plan, run);
     const checked = word === undefined ? null : validateScenario(suite, decodeInline(word));
     return checked?.kind === "fits" ? checked.value : null;

@@ -104,7 +104,8 @@ export async function runCampaign(
   };
 
   function takeRuns(): readonly number[] {
-    const [first, left] = [next, count - next];
+    const first = next;
+    const left = count - next;
     if (left > 0 && secondsSince(started) > secondsMax) stoppedBy ??= "time";
     if (stoppedBy !== null) return [];
     const fitting = first < (interleaved?.runs ?? 0) ? 1 : Math.min(batchRuns, Math.ceil(left / (2 * runner.places)));

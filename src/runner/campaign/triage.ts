@@ -95,7 +95,8 @@ export class Triage {
   /** Shrinks and saves the pre-existing violations, and returns their part of the suite's result. */
   async finish(): Promise<Pick<SuiteResult, "preexisting" | "preexistingRuns">> {
     await this.close();
-    const [context, suite] = [this.#context, this.#suite];
+    const context = this.#context;
+    const suite = this.#suite;
     const campaign = { plan: this.#plan, modules: context.modules, suite };
     let preexisting = await this.#collector.finish(this.#tally.causes(), (found) => foundRunOf(campaign, found));
     if (context.html && preexisting.length > 0)

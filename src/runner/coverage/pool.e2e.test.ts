@@ -66,7 +66,8 @@ function hitsOf(code: readonly FileCoverage[], path: string, text: string): numb
 }
 
 test("workers and shards change no hit, and coverage changes no hash", async () => {
-  const [two, plain] = [openPool({ workers: 2 }), openPool({ coverage: false })];
+  const two = openPool({ workers: 2 });
+  const plain = openPool({ coverage: false });
   for (const suite of [raft, counter]) {
     const whole = await measure(one, suite);
     expect((await measure(plain, suite)).tally.hash()).toBe(whole.tally.hash());
@@ -85,7 +86,8 @@ test("a machine makes the same walks with coverage as without", async () => {
   const tickets = suiteNamed(await loadSuites(suites, ["tickets"]), "tickets");
   const sumsWith = async (coverage: boolean) =>
     (await measure(openPool({ suites, coverage }), tickets, { runs: 10 }, suites)).tally.sums;
-  const [counted, plain] = [await sumsWith(true), await sumsWith(false)];
+  const counted = await sumsWith(true);
+  const plain = await sumsWith(false);
   expect(counted.bySearch!.find(({ name }) => name === "walks")!.attempts).toBeGreaterThan(100);
   const factsOf = ({ bySearch, events }: typeof plain) => [events, ...bySearch!.map(({ hash }) => hash)];
   expect(factsOf(counted)).toEqual(factsOf(plain));

@@ -55,7 +55,8 @@ interface Place {
 /** Finds the place of each executable line of a file. */
 function placesOf(file: SourceFile, { mappings = "", lineLengths }: Script): readonly Place[] {
   const source = readFileSync(file.file, "utf8");
-  const [inSource, inCode] = [startsOf(source.split("\n").map(({ length }) => length)), startsOf(lineLengths ?? [])];
+  const inSource = startsOf(source.split("\n").map(({ length }) => length));
+  const inCode = startsOf(lineLengths ?? []);
   const offsets = new Map<number, number>();
   for (const [i, segments] of decode(mappings).entries())
     for (const [j, [at, , line = 0, column = 0]] of segments.entries()) {
@@ -135,7 +136,8 @@ test.each([
         lines.flatMap(([line, hits]) => (hits > 0 && hasPlace(path, line) ? `${path}:${line}` : [])),
       ),
   );
-  const [missed, invented] = [ofV8.filter((line) => !ours.has(line)), [...ours].filter((line) => !everRun.has(line))];
+  const missed = ofV8.filter((line) => !ours.has(line));
+  const invented = [...ours].filter((line) => !everRun.has(line));
   // V8's ranges are not always exact: it may report the statement after a loop that has ended as skipped.
   expect(missed.length + invented.length, JSON.stringify({ missed, invented })).toBeLessThan(ours.size / 1000);
   expect(ours.size).toBeGreaterThan(linesMin);

@@ -79,8 +79,13 @@ const SPELLINGS: Record<string, (calls: Calls) => string | null> = {
   "other names": (calls) =>
     jsonLines(
       calls.map(({ client, op, key, value, type, start, end }) => ({
-        ...{ ClientId: client, Operation: op.toUpperCase(), Key: key, Args: value },
-        ...{ Status: type.toUpperCase(), start_time: start, end_time: end },
+        ClientId: client,
+        Operation: op.toUpperCase(),
+        Key: key,
+        Args: value,
+        Status: type.toUpperCase(),
+        start_time: start,
+        end_time: end,
       })),
     ),
   "fields with the names of others": (calls) =>

@@ -38,7 +38,8 @@ test.each([
   ["k8s/web.yaml", "2", "--manifests"],
   ["node_modules/pad/package.json", '{ "name": "pad", "version": "1.0.1" }', "package pad"],
 ])("a change of %s changes the identity", async (file, text, name) => {
-  const [before, after] = [await identify(projectWith()), await identify(projectWith({ [file]: text }))];
+  const before = await identify(projectWith());
+  const after = await identify(projectWith({ [file]: text }));
   expect(Object.keys(after).filter((key) => before[key] !== after[key])).toEqual([name]);
 });
 

@@ -99,7 +99,8 @@ const COPIED = /[/\\]\.pnpm[/\\](?:[^/\\]+@)?file\+/;
 export async function traceProject(modules: readonly string[]): Promise<ProjectCode> {
   const existing = modules.filter((module) => existsSync(module)).map((module) => realpathSync(module));
   const entries = [...new Set(existing)].filter((file) => !isOwnCode(file));
-  const [files, packages] = [new Set(entries), new Set<string>()];
+  const files = new Set(entries);
+  const packages = new Set<string>();
   const plugin: Plugin = {
     name: "project code",
     setup: (build) =>

@@ -7,7 +7,8 @@ import { raftSuite } from "../../raft-suites/raft/suite.ts";
 import { findScenarios, rootForSaving } from "./regressions.ts";
 import { modulesNamedIn } from "./scenarios.ts";
 
-const [MODULE, START] = ["sim/test/a.mjs", process.cwd()];
+const MODULE = "sim/test/a.mjs";
+const START = process.cwd();
 let project: Reports;
 
 function write(file: string, text = ""): void {

@@ -80,7 +80,8 @@ export class Reach {
       this.#shortResults.set(entry, results);
       for (const [layout, byAttempt] of byLayout)
         for (const [index, counts] of byAttempt) {
-          const [own, bit] = [[{ layout, counts }], 1n << BigInt(index)];
+          const own = [{ layout, counts }];
+          const bit = 1n << BigInt(index);
           restHits.add(own, -1);
           for (const runs of this.#setsHitBy(own)) runs.set(entry, (runs.get(entry) ?? 0n) | bit);
         }

@@ -89,8 +89,16 @@ export async function userFilesOf(modules: readonly string[], redactor: Redactor
   const { build } = await import("esbuild");
   const entryPoints = modules.map((module) => resolve(module));
   const paths = await build({
-    ...{ entryPoints, bundle: true, write: false, outdir: "/", logLevel: "silent", metafile: true },
-    ...{ platform: "node", format: "esm", packages: "external", absWorkingDir: PROJECT_ROOT },
+    entryPoints,
+    bundle: true,
+    write: false,
+    outdir: "/",
+    logLevel: "silent",
+    metafile: true,
+    platform: "node",
+    format: "esm",
+    packages: "external",
+    absWorkingDir: PROJECT_ROOT,
     plugins: [withoutSeatrial],
   }).then(
     ({ metafile }) => Object.keys(metafile?.inputs ?? {}).map((path) => resolve(PROJECT_ROOT, path)),

@@ -391,7 +391,12 @@ describe.skipIf(CHROMIUM === "")("the page of a run", () => {
       { atSeconds: 0, tone: "bad" as const, text: HOSTILE },
     ];
     const lost: IncidentResult = {
-      ...{ incident: "node-lost", target: "node-1", equalTargets: [], services: [service], workloads: [], blocked: [] },
+      incident: "node-lost",
+      target: "node-1",
+      equalTargets: [],
+      services: [service],
+      workloads: [],
+      blocked: [],
       timeline: [{ atSeconds: 0, what: "node-1 node-lost" }],
       film: { untilSeconds: 70, tracks: [{ kind: "service", name: "default/web", changes }], unchanged: 2 },
     };
@@ -414,7 +419,9 @@ describe.skipIf(CHROMIUM === "")("the page of a run", () => {
     const patch = { apiVersion: "apps/v1", kind: "Deployment", metadata: { name: "web" }, spec: { replicas: 2 } };
     const workload = { kind: "Deployment", namespace: "default", name: "web", changes: ["2 replicas instead of 1"] };
     const fix = {
-      ...{ patches: [patch], resources: [], isSmallest: true },
+      patches: [patch],
+      resources: [],
+      isSmallest: true,
       workloads: [{ ...workload, cautions: [], unblocked: [], left: [], leftOut: "" }],
       incidents: [{ ...lost, services: [{ ...service, outageSeconds: 3 }] }],
     };
@@ -430,16 +437,22 @@ describe.skipIf(CHROMIUM === "")("the page of a run", () => {
     const stuck = { process: "c2", operation: "read() = 1", line: 4, answeredLine: null, reason: "its answer is old" };
     const evidence = { partition: "k", calls: 2, ordered: 1, last: [call], stuck: [stuck] };
     const file: HistoryResult = {
-      ...{
-        file: HOSTILE,
-        verdict: "notLinearizable" as const,
-        claim: "linearizable",
-        format: "edn" as const,
-        operations: 2,
-        failed: 0,
-      },
-      ...{ unanswered: 1, milliseconds: 1, reason: null, evidence, explanation: [], isolation: null, hint: null },
-      ...{ warnings: [], flaws: [], flawsFound: 0 },
+      file: HOSTILE,
+      verdict: "notLinearizable" as const,
+      claim: "linearizable",
+      format: "edn" as const,
+      operations: 2,
+      failed: 0,
+      unanswered: 1,
+      milliseconds: 1,
+      reason: null,
+      evidence,
+      explanation: [],
+      isolation: null,
+      hint: null,
+      warnings: [],
+      flaws: [],
+      flawsFound: 0,
     };
     const path = join(directory, "history.html");
     writeFileSync(

@@ -67,7 +67,12 @@ export async function renderRunPage(
     known.violation && suite.narrator?.().subjects?.(redactor.data(scenario), known.violation.explanation);
   const data = redactedPage<PageData>(suite, {
     ...(subjects && { subjects }),
-    ...{ title, suite: suite.name, summary: suite.summary, scenario, ...known, ...run },
+    title,
+    suite: suite.name,
+    summary: suite.summary,
+    scenario,
+    ...known,
+    ...run,
     ...(bug === null || bug.properties === null ? {} : { properties: bug.properties }),
   });
   // A browser shows this placeholder while it is still parsing the script.

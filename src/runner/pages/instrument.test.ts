@@ -9,7 +9,11 @@ function run(source: string) {
   const contents = `${source}\nglobalThis.result = main();\nglobalThis.probes = typeof ${PROBES_GLOBAL} === "object" && ${PROBES_GLOBAL};`;
   const [map, bundle] = buildSync({
     stdin: { contents, loader: "ts" },
-    ...{ bundle: true, format: "iife", write: false, sourcemap: "external", outfile: "out.js" },
+    bundle: true,
+    format: "iife",
+    write: false,
+    sourcemap: "external",
+    outfile: "out.js",
   }).outputFiles!;
   const { script, functions } = instrumentForPage(bundle!.text, JSON.parse(map!.text).mappings, [
     { path: "a.ts", text: contents },

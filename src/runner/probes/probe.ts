@@ -65,7 +65,8 @@ function sampleRun(suite: AnySuite, run: number, probes: ReadonlyMap<string, Con
   const profile = suite.profiles["quick"] ?? Object.values(suite.profiles)[0]!;
   const limits = suite.exploration === undefined ? {} : { eventsMax: MACHINE_EVENTS_MAX };
   try {
-    const [sampled, scenario] = [{ ...suite, properties }, scenarioOf(suite, { seed: 1, profile }, run)];
+    const sampled = { ...suite, properties };
+    const scenario = scenarioOf(suite, { seed: 1, profile }, run);
     if (isOfWalks) Array.from(walksOf(sampled, scenario, WALKS.steps, profile.operationsMax));
     else runScenario(sampled, scenario, limits);
   } catch {

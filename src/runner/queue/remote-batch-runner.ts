@@ -144,7 +144,8 @@ export class RemoteBatchRunner implements BatchRunner {
   }
 
   async #make(runs: readonly number[], giveUp: AbortSignal): Promise<FinishedBatch | null> {
-    const [first, count] = [runs[0]!, runs.length];
+    const first = runs[0]!;
+    const count = runs.length;
     const id = `runs-${first}`;
     while (!giveUp.aborted && !this.#givenUp.signal.aborted) {
       try {

@@ -18,16 +18,19 @@ const textOf = (characters: readonly Character[]) => characters.map(({ text }) =
  * The edits must fit the earlier version.
  */
 export function carryEdits(edits: readonly Edit[], file: string, renames: Renames): readonly Edit[] | null {
-  const [before, after] = [renames.sources.before(file), renames.sources.after(file)];
+  const before = renames.sources.before(file);
+  const after = renames.sources.after(file);
   const source = charactersOf(before);
   let patched = source;
   const steps = edits.map((edit) => {
     const { start, end, replacement, indentation } = locateEdit("", edit, textOf(patched));
-    const [found, inserted] = [patched.slice(start, end), charactersOf(replacement)];
+    const found = patched.slice(start, end);
+    const inserted = charactersOf(replacement);
     patched = [...patched.slice(0, start), ...inserted, ...patched.slice(end)];
     return { edit, found, inserted, indentation, original: textOf([...found, ...inserted]) };
   });
-  const [ofSource, ofPatched] = [namesIn(before), namesIn(textOf(patched))];
+  const ofSource = namesIn(before);
+  const ofPatched = namesIn(textOf(patched));
   /** Returns the declaration in the source that a variable of the patched source stands for. An edit may repeat it. */
   const originOf = ({ text, declaredAt }: Name) => {
     const character = patched[declaredAt!]!;
@@ -67,7 +70,8 @@ export function carryEdits(edits: readonly Edit[], file: string, renames: Rename
       .find((one) => placeOf(one, current) !== undefined);
     if (fitting === undefined) return null;
     // The text may be gone from its function, while another function has the same text.
-    const [home, place] = [statementAt(ofSource, source.indexOf(found[0]!)), placeOf(fitting, after)];
+    const home = statementAt(ofSource, source.indexOf(found[0]!));
+    const place = placeOf(fitting, after);
     const successor = home && successorOf(home, ofSource, ofAfter);
     if (successor && place !== undefined && successor !== statementAt(ofAfter, place)) return null;
     carried.push(fitting);

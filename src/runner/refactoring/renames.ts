@@ -72,7 +72,8 @@ export class Renames {
 
   #module(file: string): ComparedModule {
     if (!this.#modules.has(file)) {
-      const [before, after] = [readable(this.sources.before(file)), readable(this.sources.after(file))];
+      const before = readable(this.sources.before(file));
+      const after = readable(this.sources.after(file));
       const pairs = before.statements.flatMap((one) => align(one.items, successorOf(one, before, after)?.items ?? []));
       this.#modules.set(file, { before, after, pairs: groupBy(pairs, ([{ text }]) => text) });
     }

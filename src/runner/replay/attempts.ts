@@ -96,7 +96,8 @@ function holds({ violations, unknown, faults }: BatchResult): boolean {
 
 /** Returns one violation for each cause, in the order in which a campaign finds them. */
 function firstOfEachCause(source: CampaignRun, batch: BatchResult): BatchResult["violations"] {
-  const [names, [main]] = [namesOf(source), namesOf(source, "main")];
+  const names = namesOf(source);
+  const [main] = namesOf(source, "main");
   const rankOf = ({ attempt }: NumberedRun) => names.indexOf(attempt?.search ?? main!);
   const tally = new BatchCollector({ causesOnly: true });
   tally.add({ ...batch, violations: batch.violations.toSorted((a, b) => rankOf(a) - rankOf(b)) });

@@ -57,7 +57,12 @@ export function renderRegression({ suite, scenario, verdict, finding, module, fo
     suite: name,
     module: module === undefined ? undefined : relative(rootForSaving(module), module).replaceAll(sep, "/"),
     title: title ?? (property === undefined ? REPLAYED_TITLE : `Regression of ${property}`),
-    ...{ seed, system, ...profiles, workload, faults, phases },
+    seed,
+    system,
+    ...profiles,
+    workload,
+    faults,
+    phases,
     expect: expect ?? expectationOf(property, finding),
     inputs,
   });

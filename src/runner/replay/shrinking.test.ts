@@ -54,7 +54,8 @@ async function shrunk({ workers = 1, fixed, before, ...control }: Setup = {}) {
 }
 
 test("several workers run trials at once, and give the result and the cost of one", async () => {
-  const [one, four] = [await shrunk(), await shrunk({ workers: 4 })];
+  const one = await shrunk();
+  const four = await shrunk({ workers: 4 });
   expect(values(one.scenario)).toEqual([3, 17]);
   expect([one.most, four.most >= 4]).toEqual([1, true]);
   expect(four).toEqual({ ...one, most: four.most, shrinking: { ...one.shrinking, seconds: expect.any(Number) } });

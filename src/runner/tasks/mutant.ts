@@ -162,9 +162,11 @@ export async function compareOutputs(
 }
 
 function differenceIn(original: AnySuite, suite: AnySuite, scenario: Scenario): OutputDifference | null {
-  const [before, after] = [digestsOf(original, scenario), digestsOf(suite, scenario)];
+  const before = digestsOf(original, scenario);
+  const after = digestsOf(suite, scenario);
   for (const output of OUTPUTS) {
-    const [left, right] = [before[output], after[output]];
+    const left = before[output];
+    const right = after[output];
     for (let i = 0; i < Math.max(left.length, right.length); i++) {
       if (left[i] === right[i]) continue;
       const redactor = redactorFor(original, scenario);

@@ -74,7 +74,8 @@ describe.each([
 );
 
 test("the page of play has no value of a Secret in the manifests", async () => {
-  const [manifest, page] = [reports.at("secret.json"), reports.at("play.html")];
+  const manifest = reports.at("secret.json");
+  const page = reports.at("play.html");
   writeFileSync(manifest, JSON.stringify(KUBECTL_WITH_SECRETS.system.objects[0]));
   expect((await seatrial(["play", manifest, "--html", page])).status).toBe(0);
   const html = readFileSync(page, "utf8");
@@ -83,7 +84,8 @@ test("the page of play has no value of a Secret in the manifests", async () => {
 }, 120_000);
 
 test("the page of a served cluster has its requests, and no value of a Secret", async () => {
-  const [file, page] = [reports.at("served.json"), reports.at("served.html")];
+  const file = reports.at("served.json");
+  const page = reports.at("served.html");
   const { suite, ...rest } = served.scenario;
   writeFileSync(file, JSON.stringify({ suite, ...rest }));
   expect((await seatrial(["replay", file, "--html", page])).status).toBe(0);

@@ -8,7 +8,8 @@ const SLOTS = 4096;
 /** How often a waiting thread checks whether the cache has been closed. */
 const POLL_MS = 100;
 /** The length in a slot whose value is still being computed, and in one that will never get a value. */
-const [PENDING, ABSENT] = [0, -1];
+const PENDING = 0;
+const ABSENT = -1;
 
 /** A hash table without locks or removal. A thread claims a slot by writing its key, and then appends the value. */
 export class SharedCache {

@@ -113,7 +113,8 @@ describe("the search of a small world", () => {
 describe("a counterexample that the fix of a known finding removes", () => {
   function attributed(findings: readonly string[]) {
     const world = { ...counter(1, 1), properties: ["some"], findings, repeat: () => "wrong end" };
-    const [suite, fixed] = [suiteWith([world]), suiteWith([{ ...world, repeat: () => null }])];
+    const suite = suiteWith([world]);
+    const fixed = suiteWith([{ ...world, repeat: () => null }]);
     const finding = { id: "old", suites: ["raft"], properties: ["some"], patch: {} } as unknown as PatchedFinding;
     const patched = {
       suite: async (_: string, patches = [] as readonly unknown[]) => (patches.length > 0 ? fixed : suite),

@@ -110,8 +110,11 @@ const EFFECT_TEXTS = {
 } as const;
 
 const ROLES: Readonly<Record<string, string>> = {
-  ...{ self: "that process", leader: "the leader", staleLeader: "a stale leader" },
-  ...{ follower: "a follower", candidate: "a candidate" },
+  self: "that process",
+  leader: "the leader",
+  staleLeader: "a stale leader",
+  follower: "a follower",
+  candidate: "a candidate",
 };
 
 function roleText(name: string): string {

@@ -71,7 +71,8 @@ export function steepestRise(branches: readonly BranchTally[]): readonly [Branch
 export function nextBranch(branches: readonly BranchTally[]): number | null {
   const steepest = steepestRise(branches);
   if (steepest === null || violationRate(steepest[1]) - violationRate(steepest[0]) < RISE_MIN) return null;
-  const [from, to] = [steepest[0].afterEvent, steepest[1].afterEvent];
+  const from = steepest[0].afterEvent;
+  const to = steepest[1].afterEvent;
   return to - from <= 1 ? null : Math.floor((from + to) / 2);
 }
 

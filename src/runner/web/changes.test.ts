@@ -23,7 +23,9 @@ test("names the smallest parts that have changed, also in maps and vectors", () 
 
 test("begins with what a text is about", () => {
   const changes = ["raft.commitIndex", "raft.log[3]", "store.compactRevision"].map((path) => ({
-    ...{ path, before: 1, after: 2 },
+    path,
+    before: 1,
+    after: 2,
   }));
   const paths = sortByRelevance(changes, "m2 does not hold what it held: compacted up to revision 33").map(
     ({ path }) => path,

@@ -21,7 +21,8 @@ export function firstDifferingEvent(before: Recording, after: Recording): number
 export function differencesBetween(before: Recording, after: Recording, fromEvent: number): readonly Difference[] {
   const linesOf = ({ rows }: Recording) =>
     rows.filter(({ event, weight }) => event >= fromEvent && weight >= WEIGHT.change);
-  const [old, now] = [linesOf(before), linesOf(after)];
+  const old = linesOf(before);
+  const now = linesOf(after);
   return [...onlyIn(old, now, false), ...onlyIn(now, old, true)].sort((a, b) => a.row.atUs - b.row.atUs);
 }
 

@@ -156,7 +156,8 @@ class Recorder {
     for (const one of lines) {
       const isMessage = sent !== null && one.whom !== undefined;
       const isArrival = isMessage && one.whom === entry.process?.id && one.who === sent.step.process.id;
-      const [sentUs, sentEvent] = [isMessage ? sent.atUs : null, isArrival ? sent.event : null];
+      const sentUs = isMessage ? sent.atUs : null;
+      const sentEvent = isArrival ? sent.event : null;
       this.#rows.push({ ...one, event, atUs, sentUs, sentEvent });
     }
   }
@@ -221,7 +222,8 @@ class Recorder {
   #follow({ event, atUs, process, what }: TraceEntry): void {
     if (what.kind === "fault") {
       this.#active.set(what.fault, this.#faults.length);
-      const [index, place] = [this.#scenario.faults.indexOf(what.fault), this.#rows.length];
+      const index = this.#scenario.faults.indexOf(what.fault);
+      const place = this.#rows.length;
       const text = describeFaultStart(what);
       this.#faults.push({ kind: what.fault.kind, targets: what.targets, fromUs: atUs, toUs: atUs, index, place, text });
     } else if (what.kind === "faultEnds") {

@@ -21,7 +21,8 @@ const different: number[] = [];
 const details: Record<string, number> = {};
 for (const [i, real] of answers.entries()) {
   const differences = [...between("", outcomeOf(real), outcomeOf(ours[i]!))];
-  const [told, own] = [detailsOf(real), detailsOf(ours[i]!)];
+  const told = detailsOf(real);
+  const own = detailsOf(ours[i]!);
   if (differences.length === 0) {
     for (const name in told)
       if (digestOf([told[name]]) !== digestOf([own[name]])) details[name] = (details[name] ?? 0) + 1;

@@ -20,7 +20,10 @@ export function volumeFor({ metadata: { namespace, name }, spec }: Claim): objec
     kind: "PersistentVolume",
     metadata: { name: volume },
     spec: {
-      ...{ ...spec, resources: undefined, capacity: { storage: "1Gi" }, claimRef: { namespace, name } },
+      ...spec,
+      resources: undefined,
+      capacity: { storage: "1Gi" },
+      claimRef: { namespace, name },
       csi: { driver: DRIVER, volumeHandle: volume },
     },
   };

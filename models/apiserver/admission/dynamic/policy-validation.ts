@@ -51,7 +51,8 @@ export function validatePolicy(phase: Phase, policy: Policy, spec: Place, expres
     spec.at("reinvocationPolicy").requireOneOf(REINVOCATION_POLICIES);
     return;
   }
-  const [validations, annotations] = [spec.at("validations"), spec.at("auditAnnotations")];
+  const validations = spec.at("validations");
+  const annotations = spec.at("auditAnnotations");
   if (validations.isEmpty && annotations.isEmpty)
     for (const list of [validations, annotations])
       list.missing("validations or auditAnnotations must contain at least one item");
@@ -60,7 +61,8 @@ export function validatePolicy(phase: Phase, policy: Policy, spec: Place, expres
 }
 
 function validateParamKind(paramKind: Place): void {
-  const [apiVersion, kind] = [paramKind.at("apiVersion"), paramKind.at("kind")];
+  const apiVersion = paramKind.at("apiVersion");
+  const kind = paramKind.at("kind");
   const { group, version } = parseApiVersion(apiVersion.text);
   const report = (shown: string, messages: readonly string[]) => {
     if (messages.length > 0) apiVersion.invalid(messages.join(","), shown);
@@ -85,7 +87,8 @@ function validateMatch(phase: Phase, match: Place): void {
 }
 
 function validateValidation(validation: Place, compile: Compile): void {
-  const [message, messageExpression] = [validation.at("message"), validation.at("messageExpression")];
+  const message = validation.at("message");
+  const messageExpression = validation.at("messageExpression");
   compile(validation.at("expression"), "condition", UNSPECIFIED);
   if (messageExpression.text.trim() !== "") compile(messageExpression, "message");
   else if (!messageExpression.isEmpty) messageExpression.invalid(NOT_BLANK);
@@ -99,7 +102,8 @@ function validateAnnotations(annotations: Place, policyName: string, compile: Co
     annotations.invalid(`must not have more than ${ANNOTATIONS_MAX} auditAnnotations`);
   const keys = new Set<string>();
   for (const annotation of annotations.items) {
-    const [key, value] = [annotation.at("key"), annotation.at("valueExpression")];
+    const key = annotation.at("key");
+    const value = annotation.at("valueExpression");
     new Place(`${policyName}/${key.text}`, key.path, key.errors).check(qualifiedName);
     if (utf8Length(value.text.trim()) > ANNOTATION_BYTES_MAX)
       value.missing(`must not exceed ${ANNOTATION_BYTES_MAX} bytes in length`);
@@ -147,7 +151,8 @@ export function validateBinding(phase: Phase, spec: Place): void {
 }
 
 function validateParamRef(paramRef: Place): void {
-  const [name, selector] = [paramRef.at("name"), paramRef.at("selector")];
+  const name = paramRef.at("name");
+  const selector = paramRef.at("selector");
   name.checkUnlessEmpty(pathSegment);
   validateSelectorAt(selector);
   if (!name.isEmpty && selector.isSet)

@@ -48,7 +48,8 @@ export function validateWebhooks(webhooks: Place, expressions: Expressions, allo
 }
 
 function validateClientConfig(config: Place, isPlain: boolean): void {
-  const [url, service] = [config.at("url"), config.at("service")];
+  const url = config.at("url");
+  const service = config.at("service");
   if (url.isSet === service.isSet) config.missing("exactly one of url or service is required");
   else if (url.isSet) validateClientUrl(isPlain ? url.text.replace("http", "https") : url.text, url.path, url.errors);
   else validateClientService(service.value as ServiceReference, service.path, service.errors);

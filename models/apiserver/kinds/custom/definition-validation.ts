@@ -125,7 +125,8 @@ function validateScale(scale: ScalePaths, path: string, errors: Errors): void {
     labelSelectorPath: [".spec", ".status"],
   };
   for (const [name, under] of Object.entries(parents)) {
-    const [field, value] = [`${path}.${name}`, scale[name as keyof ScalePaths]];
+    const field = `${path}.${name}`;
+    const value = scale[name as keyof ScalePaths];
     if (!value) {
       if (under.length === 1) errors.push(required(field));
     } else if (!value.startsWith(".")) errors.push(invalid(field, value, NO_DOT));

@@ -54,7 +54,8 @@ function defaults(definition: Definition): Definition {
   const { spec } = definition;
   const { names, conversion } = spec;
   if (names?.kind === undefined) return definition;
-  const [singular, listKind] = [names.singular || names.kind.toLowerCase(), names.listKind || `${names.kind}List`];
+  const singular = names.singular || names.kind.toLowerCase();
+  const listKind = names.listKind || `${names.kind}List`;
   const complete = Object.assign({ singular, listKind }, names, { singular, listKind });
   const versions = withItems(spec.versions ?? [], (version) => {
     const schema = version.schema?.openAPIV3Schema;

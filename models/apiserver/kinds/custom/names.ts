@@ -82,7 +82,8 @@ function accept(
   const others = all.filter((other) => other.spec.group === spec.group && other.metadata.name !== metadata.name);
   const taken = (fields: readonly (keyof Names)[]) =>
     others.flatMap((other) => fields.flatMap((field) => other.status?.acceptedNames?.[field] ?? []));
-  const [resources, kinds] = [taken(["plural", "singular", "shortNames"]), taken(["kind", "listKind"])];
+  const resources = taken(["plural", "singular", "shortNames"]);
+  const kinds = taken(["kind", "listKind"]);
   const before: Names = { plural: "", kind: "", ...status?.acceptedNames };
   const names: Record<string, unknown> = { ...spec.names };
   let result = NAMES_ACCEPTED;

@@ -146,7 +146,8 @@ function validateListType(schema: Schema, path: string, errors: Errors): void {
   const kinds = ["atomic", "set", "map"];
   if (kind !== undefined && !kinds.includes(kind)) errors.push(notSupported(`${path}.${LIST_TYPE}`, kind, kinds));
   if (kind !== "map" && hasKeyword(schema, KEYS)) {
-    const [field, detail] = [`${path}.${LIST_TYPE}`, `must be map if ${KEYS} is non-empty`];
+    const field = `${path}.${LIST_TYPE}`;
+    const detail = `must be map if ${KEYS} is non-empty`;
     errors.push(kind === undefined ? required(field, detail) : invalid(field, kind, detail));
   }
   if (kind === "map") validateListKeys(schema, items, path, errors);

@@ -126,10 +126,8 @@ function validateDevices(devices: Place): void {
         validateRequest(part);
       }
   }
-  const [constraints, configs] = [
-    limited(devices.at("constraints"), ITEMS_MAX),
-    limited(devices.at("config"), ITEMS_MAX),
-  ];
+  const constraints = limited(devices.at("constraints"), ITEMS_MAX);
+  const configs = limited(devices.at("config"), ITEMS_MAX);
   for (const part of [...constraints, ...configs])
     for (const name of limited(part.at("requests"), ITEMS_MAX, byText)) validateReference(name, names);
   configs.forEach(validateConfiguration);
@@ -152,12 +150,14 @@ function validateDevices(devices: Place): void {
 function validateRequest(request: Place): void {
   request.at("deviceClassName").requireValid(dnsSubdomain);
   validateSelectors(request.at("selectors"));
-  const [mode, count] = [request.at("allocationMode"), request.at("count")];
+  const mode = request.at("allocationMode");
+  const count = request.at("count");
   mode.oneOf(["All", "ExactCount"]);
   if (mode.text === "ExactCount") count.positive();
   if (mode.text === "All" && count.number !== 0) count.invalid("must not be specified when allocationMode is 'All'");
   for (const toleration of request.at("tolerations").items) {
-    const [operator, value] = [toleration.at("operator"), toleration.at("value")];
+    const operator = toleration.at("operator");
+    const value = toleration.at("value");
     toleration.at("key").checkUnlessEmpty(qualifiedName);
     operator.oneOf(["Equal", "Exists"]);
     if (operator.text === "Equal") value.check(labelValue);
@@ -195,7 +195,8 @@ function withoutDeallocated(claim: KubeObject, old: KubeObject): KubeObject {
  */
 function validateClaimStatus(claim: Place, old: Place): void {
   const status = claim.at("status");
-  const [consumers, allocation] = [status.at("reservedFor"), status.at("allocation")];
+  const consumers = status.at("reservedFor");
+  const allocation = status.at("allocation");
   for (const consumer of limited(consumers, 256, (one) => one.at("uid").text))
     for (const name of ["resource", "name", "uid"]) consumer.at(name).require();
   for (const device of limited(status.at("devices"), Number.POSITIVE_INFINITY, deviceId)) {

@@ -49,7 +49,8 @@ export function validateAttributeName(name: Place): void {
  * (validateDeviceBindingParameters).
  */
 export function validateBindingConditions(owner: Place): void {
-  const [good, bad] = [owner.at("bindingConditions"), owner.at("bindingFailureConditions")];
+  const good = owner.at("bindingConditions");
+  const bad = owner.at("bindingFailureConditions");
   for (const condition of [...limited(good, 4, byText), ...limited(bad, 4, byText)]) condition.check(qualifiedName);
   for (const condition of bad.items)
     if (good.texts.includes(condition.text))

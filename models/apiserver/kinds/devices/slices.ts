@@ -106,7 +106,8 @@ const SEMVER =
  */
 function validateDevice(device: Place): void {
   device.at("name").check(dnsLabel);
-  const [attributes, capacities] = [device.at("attributes"), device.at("capacity")];
+  const attributes = device.at("attributes");
+  const capacities = device.at("capacity");
   const count = attributes.entries.length + capacities.entries.length;
   if (count > 32) device.invalid("the total number of attributes and capacities must not exceed 32", count);
   for (const map of [attributes, capacities])

@@ -172,7 +172,8 @@ function* ofContainer(container: Place): Warnings {
   for (const list of ["limits", "requests"]) yield* fractionalBytes(container.at("resources").at(list));
   const seen = new Set<string>();
   for (const variable of container.at("env").items) {
-    const [name, value] = [variable.at("name").text, variable.at("value").text];
+    const name = variable.at("name").text;
+    const value = variable.at("value").text;
     // A variable may extend its earlier value.
     const isExtended = value.includes(`$(${name})`) && value !== `$(${name})`;
     if (seen.has(name) && !isExtended)

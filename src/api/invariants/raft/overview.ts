@@ -8,7 +8,8 @@ import { runningProcesses } from "../../properties.ts";
 import { type CheckedStatus, type RaftOption, type RaftReader, raftReaders } from "./status.ts";
 
 /** An overview shows only the last rows, and the last entries of each log. */
-const [ROWS_MAX, ENTRIES_MAX] = [12, 6];
+const ROWS_MAX = 12;
+const ENTRIES_MAX = 6;
 
 /** Returns a recorder for each group that reports its log. */
 export function raftOverviews<T extends MachineTypes>(option: RaftOption<T>): readonly OverviewRecorder<T>[] {

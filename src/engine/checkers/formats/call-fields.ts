@@ -66,7 +66,8 @@ export class CallFields {
    */
   outcomeOfChange({ invocation, completion }: RecordedCall, mayDecline: boolean): Outcome | null {
     const outcome = completion.type as Outcome;
-    const [asked, answered] = [invocation.value, completion.value];
+    const asked = invocation.value;
+    const answered = completion.value;
     if (isNil(answered) || areEqual(answered, asked)) return outcome;
     // The value of a call that did not succeed may be the reason.
     if (outcome !== "ok" && answered!.kind !== asked?.kind) return outcome;

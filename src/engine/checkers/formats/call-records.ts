@@ -126,7 +126,10 @@ export function eventsOfRecord(
   const ending = outcomeOf(stated, hasEnd, line);
   if ("message" in ending) return [ending];
   const { outcome, hasReason } = ending;
-  const [name, key, value, output] = [f.value.toLowerCase(), read("key"), read("value"), read("output")];
+  const name = f.value.toLowerCase();
+  const key = read("key");
+  const value = read("value");
+  const output = read("output");
   const invocation: HistoryEvent = { line, process, type: "invoke", f: name, key, value, hasReason, time: start, call };
   if (!hasEnd && outcome === "info") return [invocation];
   const answer = isNil(output) ? (value ?? output) : output;

@@ -55,7 +55,9 @@ export function joinCalls(events: EventStream, notation: Notation, visit: (call:
   const lineErrors: HistoryError[] = [];
   const open = new Map<string | number, OpenCall>();
   const names = new FreeNames();
-  let [operations, failed, unanswered] = [0, 0, 0];
+  let operations = 0;
+  let failed = 0;
+  let unanswered = 0;
   for (const event of events) {
     if (isHistoryError(event)) {
       lineErrors.push(event);

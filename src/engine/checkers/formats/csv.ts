@@ -18,7 +18,8 @@ export function* readCsv(text: string, lengthMax = ANY_LENGTH): EventStream {
   checkEventLength(header.length, lengthMax);
   const delimiter = delimiterOf(header);
   let names: readonly string[] | null = null;
-  let [nextLine, calls] = [1, 0];
+  let nextLine = 1;
+  let calls = 0;
   for (const cells of recordsOf(text, delimiter, lengthMax)) {
     const line = nextLine;
     if (cells === null) return yield historyError(line, null, "expected a quotation mark at the end of a quoted field");

@@ -29,7 +29,11 @@ export const LONG_NUMBER = "\0";
 export const DIGITS_EXACT = 15;
 const TOKENS = /"(?:[^"\\]|\\.)*"|-?\d+(?:\.\d+)?(?:[eE][+-]?\d+)?/g;
 
-const [FEED, QUOTE, BACKSLASH, OPEN, CLOSE] = [10, 34, 92, 123, 125];
+const FEED = 10;
+const QUOTE = 34;
+const BACKSLASH = 92;
+const OPEN = 123;
+const CLOSE = 125;
 
 /** Reads the objects of a text: one on each line, over several lines, or in an array around all of them. */
 export function* jsonObjects(text: string, lengthMax = ANY_LENGTH): Generator<JsonObject> {
@@ -92,7 +96,11 @@ function extentOf(
   | { readonly end: number; readonly feeds: number; readonly fields: number; readonly longNumbers: boolean }
   | "too deep"
   | null {
-  let [depth, feeds, fields, digits, longNumbers] = [0, 0, 0, 0, false];
+  let depth = 0;
+  let feeds = 0;
+  let fields = 0;
+  let digits = 0;
+  let longNumbers = false;
   for (let at = from; at < text.length; at++) {
     const code = text.charCodeAt(at);
     if (code >= 48 && code <= 57) {

@@ -5,7 +5,9 @@ import { type EventType, formatValue, type HistoryError, historyError, isError, 
 export type Outcome = Exclude<EventType, "invoke">;
 
 /** Sets of outcomes are bit masks. */
-const [OK, FAIL, INFO] = [1, 2, 4];
+const OK = 1;
+const FAIL = 2;
+const INFO = 4;
 const ANY = OK | FAIL | INFO;
 
 /**

@@ -55,7 +55,8 @@ function numberOf(text: string): number | bigint | null {
   const [, whole, decimals = "", exponent = "0"] = NUMBER.exec(text) ?? [];
   if (whole === undefined) return null;
   if (Number.isSafeInteger(Math.trunc(Number(text)))) return Number(text);
-  const [digits, shift] = [BigInt(whole + decimals), BigInt(Number(exponent) - decimals.length)];
+  const digits = BigInt(whole + decimals);
+  const shift = BigInt(Number(exponent) - decimals.length);
   return shift < 0n ? digits / 10n ** -shift : digits * 10n ** shift;
 }
 

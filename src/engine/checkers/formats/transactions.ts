@@ -163,7 +163,8 @@ function operationsOf(call: RecordedCall, fields: CallFields): readonly Recorded
 
 /** Whether an operation of a completion repeats that of the invocation. It may add a value that was not known yet. */
 function isAnswerTo(asked: Edn, answered: Edn): boolean {
-  const [one, two] = [itemsOf(asked) ?? [], itemsOf(answered) ?? []];
+  const one = itemsOf(asked) ?? [];
+  const two = itemsOf(answered) ?? [];
   const kind = kindOf(one[0]);
   if (kind !== kindOf(two[0]) || !areEqual(one[1] ?? null, two[1] ?? null)) return false;
   return kind === "read" || isNil(one[2] ?? null) || areEqual(one[2]!, two[2] ?? null);

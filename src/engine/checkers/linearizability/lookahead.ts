@@ -108,7 +108,8 @@ export class Lookahead {
   private latestOverwrites(): Int32Array {
     const { ranks, opOf, opEffects, invokedBefore } = this.problem;
     const latest = new Int32Array(2 * (ranks + 1)).fill(-1);
-    let [first, second] = [-1, -1];
+    let first = -1;
+    let second = -1;
     const later = (a: number, b: number) => b < 0 || invokedBefore[a]! > invokedBefore[b]!;
     for (let rank = 0; rank < ranks; rank++) {
       if (opEffects[opOf[rank]!] === OVERWRITES) {

@@ -56,7 +56,8 @@ export const kvModel: SequentialModel<KvState, KvOp> = {
 function mergeStates(ops: readonly KvOp[]): { merge(state: KvState): KvState } {
   const answers = ops.flatMap(({ kind, value }) => (kind === "get" ? (value ?? []) : [])).sort();
   const isRead = (prefix: string) => {
-    let [low, high] = [0, answers.length];
+    let low = 0;
+    let high = answers.length;
     while (low < high) {
       const middle = (low + high) >>> 1;
       if (answers[middle]! < prefix) low = middle + 1;

@@ -47,7 +47,8 @@ function contract<State, Op>(name: string, model: SequentialModel<State, Op>, op
 
     testProperty([op, states, states], runs)("effects", (made, a, b) => {
       const effect = model.effect!(made);
-      const [fromA, fromB] = [model.step(a, made), model.step(b, made)];
+      const fromA = model.step(a, made);
+      const fromB = model.step(b, made);
       if (effect === "reads" && fromA !== undefined) expect(fromA).toEqual(a);
       if (effect === "total" || effect === "overwrites") expect(fromA).not.toBeUndefined();
       if (effect === "overwrites") expect(fromA).toEqual(fromB);

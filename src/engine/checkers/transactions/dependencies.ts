@@ -96,7 +96,8 @@ function listOrder(log: TransactionLog, graph: GraphBuilder, writes: readonly Wr
   });
   for (const { longest } of keys)
     for (let i = 1; i < longest.length; i++) {
-      const [before, after] = [versions[longest[i - 1]!]!, versions[longest[i]!]!];
+      const before = versions[longest[i - 1]!]!;
+      const after = versions[longest[i]!]!;
       if (before.writer >= 0 && after.writer >= 0) graph.edge(before.writer, after.writer, WW, longest[i]);
     }
   const writers = writes.map((list) => new Set(list.map(({ writer }) => writer)));
@@ -185,7 +186,8 @@ function timesOfWrites(
   }
   for (let i = 0; i < byStart.length; i++)
     for (let j = i + 1; j < Math.min(byStart.length, i + OVERLAPS_MAX); j++) {
-      const [one, other] = [byStart[i]!, byStart[j]!];
+      const one = byStart[i]!;
+      const other = byStart[j]!;
       if (at(other).invokedAt > at(one).returnedAt) break;
       for (const [before, after] of [
         [one, other],
@@ -198,7 +200,8 @@ function timesOfWrites(
 
 /** Returns the index of the first item in a sorted list for which `of(item)` is greater than `number`. */
 function firstAfter<T>(sorted: readonly T[], number: number, of: (item: T) => number): number {
-  let [low, high] = [0, sorted.length];
+  let low = 0;
+  let high = sorted.length;
   while (low < high) {
     const middle = (low + high) >>> 1;
     if (of(sorted[middle]!) > number) high = middle;

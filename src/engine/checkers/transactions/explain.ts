@@ -51,7 +51,8 @@ function explainProofLine(log: TransactionLog, line: ProofLine, name: NameOf): s
   const indent = "  ".repeat(line.depth);
   if (line.kind === "cycle") return `${indent}${explainCycle(log, line.cycle, name)}`;
   if (line.kind === "omitted") return `${indent}(The steps that rule this out are too many to list.)`;
-  const [earlier, later] = [log.versions[line.earlier]!, log.versions[line.later]!];
+  const earlier = log.versions[line.earlier]!;
+  const later = log.versions[line.later]!;
   const wrote = log.hasLists ? "appended" : "wrote";
   const order = `${name(earlier.writer)} ${wrote} ${earlier.value} to ${keyName(log, earlier.key)} before ${name(later.writer)} ${wrote} ${later.value}`;
   return line.kind === "suppose" ? `${indent}Suppose that ${order}.` : `${indent}That is impossible, so ${order}.`;
@@ -68,7 +69,8 @@ function explainCycle(log: TransactionLog, cycle: readonly CycleEdge[], name: Na
 
 function explainEdge(log: TransactionLog, { from, to, kind, version }: CycleEdge, name: NameOf): string {
   const { versions, hasLists } = log;
-  const [one, other] = [name(from), name(to)];
+  const one = name(from);
+  const other = name(to);
   if (kind === TIME) return `it ended before ${other} began`;
   const about = version < 0 ? null : versions[version]!;
   const value = about === null ? "its value" : String(about.value);

@@ -139,7 +139,8 @@ export class KeyWriters {
     const places = new Map<number, number>();
     for (const [place, { writer, version }] of this.#writes.entries()) {
       places.set(writer, place);
-      const [onwards, back] = [this.#graph.node(), this.#graph.node()];
+      const onwards = this.#graph.node();
+      const back = this.#graph.node();
       this.#onwards.push(onwards);
       this.#back.push(back);
       for (const node of [onwards, back]) this.#graph.edge(node, writer, ON, version);

@@ -257,7 +257,8 @@ function splitTransactions({ transactions, nodes, first, to, kind, version }: Gr
   for (let node = 0; node < nodes; node++) {
     if (node < transactions) split.edge(2 * node, 2 * node + 1, ON);
     for (let edge = first[node]!; edge < first[node + 1]!; edge++) {
-      const [why, target] = [kind[edge]!, 2 * to[edge]!];
+      const why = kind[edge]!;
+      const target = 2 * to[edge]!;
       if (why === ON) for (const half of [0, 1]) split.edge(2 * node + half, target + half, ON, version[edge]);
       else if (why === RW) split.edge(2 * node, target + 1, why, version[edge]);
       else if ((why & UNTIMED_EDGES) !== 0) split.edge(2 * node + 1, target, why, version[edge]);

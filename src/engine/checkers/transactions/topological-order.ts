@@ -70,7 +70,8 @@ export class TopologicalOrder<Cause> {
     const moved = this.#ancestors(edges).nodes.sort((a, b) => position[a]! - position[b]!);
     this.#added.set(target, (this.#added.get(target) ?? []).concat(edges));
     if (moved.length === 0) return moved;
-    const [start, end] = [position[target]!, position[moved.at(-1)!]!];
+    const start = position[target]!;
+    const end = position[moved.at(-1)!]!;
     let free = end;
     for (let at = end; at >= start; at--) {
       const node = this.#nodeAt[at]!;

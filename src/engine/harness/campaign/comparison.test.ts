@@ -31,7 +31,8 @@ function compare(base: Code, change: Code, scenario = TIMED, goesOn = () => true
 
 /** Returns how many of 50 violations of the change are pre-existing. */
 async function countPreexisting(base: Code, change: Code, isFound: (one: Scenario) => boolean = () => true) {
-  let [found, preexisting] = [0, 0];
+  let found = 0;
+  let preexisting = 0;
   for (let seed = 1; found < 50; seed++) {
     const scenario = { ...TIMED, seed };
     if (change(scenario).kind === "holds" || !isFound(scenario)) continue;

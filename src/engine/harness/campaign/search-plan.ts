@@ -53,7 +53,9 @@ const VALUES: Readonly<Record<Widened, readonly (number | "unlimited")[]>> = {
 };
 
 /** The limit on the states of a search in the first round, its factor from round to round, and the number of rounds. */
-const [FIRST_STATES_MAX, ROUND_FACTOR, ROUNDS] = [25_000, 4, 9];
+const FIRST_STATES_MAX = 25_000;
+const ROUND_FACTOR = 4;
+const ROUNDS = 9;
 
 type Step = readonly [requests: number, timers: number, crashes: number, duplicates: number, deviations: number];
 
@@ -166,7 +168,8 @@ export function nextSearch(plan: SearchPlan, family: Family, log: SearchLog): nu
   }
   const { length } = ladderOf(plan);
   const isOwn = (run: number) => run < ROUNDS * length;
-  const [made, active] = [log.made.filter((search) => familyOf(search) === family), running.filter(isOwn)];
+  const made = log.made.filter((search) => familyOf(search) === family);
+  const active = running.filter(isOwn);
   for (let run = (begun.findLast(isOwn) ?? -1) + 1; isOwn(run); run++) {
     // The same bounds need this later round only if the running search turns out to be too large.
     if (active.some((other) => other % length === run % length)) return null;

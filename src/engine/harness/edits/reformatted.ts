@@ -28,14 +28,16 @@ export function withoutComments(code: string): string {
  */
 export function findReformatted(source: string, fragment: string): readonly Span[] {
   const hasComments = withoutComments(fragment) !== fragment;
-  const [tokens, quoted] = [tokensOf(source, hasComments), tokensOf(fragment, hasComments)];
+  const tokens = tokensOf(source, hasComments);
+  const quoted = tokensOf(fragment, hasComments);
   const separator = /^[,;]$/.exec(quoted.at(-1)?.text ?? "")?.[0];
   const wanted = quoted.filter(({ isOptional }) => !isOptional);
   const places = [...tokens.keys()].filter((i) => !tokens[i]!.isOptional);
   if (wanted.length === 0) return [];
   return places.flatMap((place, at) => {
     if (!wanted.every(({ text }, i) => tokens[places[at + i] ?? -1]?.text === text)) return [];
-    let [first, last] = [place, places[at + wanted.length - 1]!];
+    let first = place;
+    let last = places[at + wanted.length - 1]!;
     const surplus = () => depthOf(tokens.slice(first, last + 1)) - depthOf(quoted);
     while (surplus() > 0 && tokens[last + 1]?.isOptional) last++;
     while (surplus() < 0 && tokens[first - 1]?.isOptional) first--;
@@ -64,7 +66,8 @@ function tokensOf(code: string, keepsComments: boolean): readonly Token[] {
   const textAt = (i: number) => tokens[i]?.text ?? "";
   const open: number[] = [];
   for (const [i, token] of tokens.entries()) {
-    const [{ text }, next] = [token, textAt(i + 1)];
+    const { text } = token;
+    const next = textAt(i + 1);
     token.isOptional =
       text === ";" ||
       (text === "," && (next === "" || CLOSER.test(next))) ||

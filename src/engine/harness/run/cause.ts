@@ -56,8 +56,10 @@ export function detailsOf(violation: Explained): {
   notes?: readonly string[];
 } {
   const { code, evidence } = violation;
-  const [site, other] = [textIn(evidence, "faultSite"), textIn(evidence, "alsoViolates")];
-  const [place, injectedFaults] = [placeOf(violation), textIn(evidence, "injectedFaults")];
+  const site = textIn(evidence, "faultSite");
+  const other = textIn(evidence, "alsoViolates");
+  const place = placeOf(violation);
+  const injectedFaults = textIn(evidence, "injectedFaults");
   const error = textIn(evidence, "repeatedError");
   const notes = [
     ...(site === undefined ? [] : [`The fault was injected at ${site}`]),

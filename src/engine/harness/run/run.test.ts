@@ -138,7 +138,8 @@ describe("a violation", () => {
   });
 
   test("is the first one, even if others follow at the same event", () => {
-    const [one, two] = [neverAllOf("toy/one", [2]), neverAllOf("toy/two", [2])];
+    const one = neverAllOf("toy/one", [2]);
+    const two = neverAllOf("toy/two", [2]);
     const never = eventually("toy/never", () => "never");
     const scenario = toyScenario({ workload: toyPuts(1, 2) });
     const first = (...properties: Property<ToyTypes>[]) =>

@@ -321,7 +321,8 @@ class Run<T extends MachineTypes> {
     yield* this.#runWhile(() => this.#faults.supervisor.isDeploying, Number.POSITIVE_INFINITY);
     const healedUs = world.now;
     const { settleMs, observeMs = 0 } = this.#scenario.phases;
-    const [earliestUs, latestUs] = [healedUs + observeMs * 1000, healedUs + Math.max(settleMs, observeMs) * 1000];
+    const earliestUs = healedUs + observeMs * 1000;
+    const latestUs = healedUs + Math.max(settleMs, observeMs) * 1000;
     const isEarly = () => world.now < earliestUs || this.#monitors.some(({ monitor }) => monitor.isWaiting?.());
     for (let isFirst = true; ; isFirst = false) {
       const exemption = yield* this.#converge(isFirst ? 0 : Math.round((world.now - healedUs) / 1000));
@@ -351,7 +352,8 @@ class Run<T extends MachineTypes> {
      * `held` counts the consecutive polls in which no property was pending. `quiet` counts those in which no client was
      * busy either.
      */
-    let [held, quiet] = [0, 0];
+    let held = 0;
+    let quiet = 0;
     let last: Pending | null = null;
     for (let poll = 0; poll < polls && quiet < stayPolls; poll++) {
       yield* this.#runUntil(world.now + pollMs * 1000);

@@ -74,7 +74,8 @@ export function recorderOf(scenario: ScriptedScenario) {
 
 /** Returns the lines with the waits at `i` and `i + 1` as one, or null if these are not both waits. */
 export function withWaitsJoined(lines: readonly ScriptLine[], i: number): readonly ScriptLine[] | null {
-  const [one, next] = [lines[i]?.event, lines[i + 1]?.event];
+  const one = lines[i]?.event;
+  const next = lines[i + 1]?.event;
   if (one?.kind !== "wait" || next?.kind !== "wait") return null;
   const ms = Math.round((one.ms + next.ms) * 1000) / 1000;
   return lines.toSpliced(i, 2, { event: { kind: "wait", ms }, operation: undefined });

@@ -356,7 +356,8 @@ export class Shrinker {
 
   /** Bisects the adopted scenarios, and drops those after the last one that fails in a stricter trial. */
   *#retreat(): Step {
-    let [good, bad] = [-1, this.#adopted.length - 1];
+    let good = -1;
+    let bad = this.#adopted.length - 1;
     while (bad - good > 1) {
       const middle = (good + bad) >> 1;
       const { scenario } = this.#adopted[middle]!;

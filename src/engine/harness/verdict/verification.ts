@@ -14,7 +14,8 @@ import type { CampaignResult, SuiteResult } from "../results/result.ts";
 type Verification = NonNullable<SuiteResult["verification"]>;
 
 /** The maximum number of complete searches, and of stopped ones, that reports list after widening. The result file has all. */
-const [COMPLETE_MAX, STOPPED_MAX] = [4, 1];
+const COMPLETE_MAX = 4;
+const STOPPED_MAX = 1;
 
 /** Formats bounds as the option `--bounds` takes them. Unlimited duplicates and messages are the default. */
 export function describeBounds(bounds: Bounds): string {

@@ -192,13 +192,15 @@ function chanceOfRuleLoss(firstRuns: readonly number[], runsNow: number): number
 
 function lostCode(comparison: Comparison): readonly string[] {
   const { now, before, isExact } = comparison;
-  const [code, codeBefore] = [now.code, before.code];
+  const code = now.code;
+  const codeBefore = before.code;
   if (codeBefore === undefined) return [];
   if (code === undefined)
     return [`The baseline has the code coverage of ${now.suite}, which this campaign did not measure: add --coverage.`];
   return (["lines", "branches"] as const).flatMap((measure) => {
     const hitsBefore = hitsOf(codeBefore, measure);
-    const [share, shareBefore] = [shareOf(hitsOf(code, measure)), shareOf(hitsBefore)];
+    const share = shareOf(hitsOf(code, measure));
+    const shareBefore = shareOf(hitsBefore);
     if (shareBefore.total === 0) return [];
     const hitsMin = reliableHits(comparison);
     const expected = hitsBefore.filter((hits) => hits >= hitsMin).length / shareBefore.total;

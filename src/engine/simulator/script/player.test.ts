@@ -12,7 +12,8 @@ import { narrationOf } from "../../narration/trace-lines.ts";
 import type { Fault } from "../faults.ts";
 import type { TraceEntry } from "../trace.ts";
 
-const [ONE, TWO] = [{ kind: "one" }, { kind: "two" }];
+const ONE = { kind: "one" };
+const TWO = { kind: "two" };
 const ALL = ["crash", "kill", "partition", "pause", "storm", "clog"];
 
 /** A request makes its process write a record of three pieces, send two messages to b, and set a timer. */
@@ -263,7 +264,8 @@ describe("the report of a script", () => {
 
   test("a message may be a string", () => {
     const texts = suiteOf(reacting(({ kind }) => (kind === "request" ? [send("b", "hello")] : [])));
-    const [narrate, lines] = [narrationOf(), [] as string[]];
+    const narrate = narrationOf();
+    const lines = [] as string[];
     const tell = (entry: Parameters<typeof narrate>[0]) => lines.push(...narrate(entry).map(({ what }) => what));
     runScenario(texts, scripted(texts, { events: [ask] }), { trace: { tell } });
     expect(lines).toContain('"hello"');

@@ -151,7 +151,8 @@ function findMessage<T extends MachineTypes>(
     if (equal.length > 0) return equal[nth - 1] ?? equal.at(-1);
   }
   const kind = system.messageKind(message);
-  let [best, bestScore] = [undefined as Pending<T> | undefined, 0];
+  let best = undefined as Pending<T> | undefined;
+  let bestScore = 0;
   for (const one of duplicate || position !== undefined ? [...inFlight, ...delivered] : inFlight) {
     if (!isOnLink(wanted, one) || system.messageKind(one.event.payload) !== kind) continue;
     if (one.number === position) return one;

@@ -45,7 +45,8 @@ function chatter(seed: number) {
     const now = `${input.now}${"from" in input ? input.from : input.kind}`;
     const draw = (salt: number, count: number) => (randomBits(seed + IDS.indexOf(id), steps, salt) >>> 1) % count;
     return Array.from({ length: steps > 12 ? 0 : draw(0, 5) }, (_, i): Effects => {
-      const [kind, which] = [draw(1 + i, 16), draw(11 + i, 6)];
+      const kind = draw(1 + i, 16);
+      const which = draw(11 + i, 6);
       const message = (k: number) => send(IDS[which % 3]!, { kind: "m", id: `${id}/${now}/${steps}/${i}/${k}` });
       if (kind === 0) return Array.from({ length: steps === 1 ? 45 : 2 }, (_, k) => message(k));
       if (kind < 8) return [message(0)];
@@ -74,14 +75,14 @@ function brokenRules(suite: AnySuite, scenario: Scenario, isConnected: boolean):
   const has = (...kinds: string[]) => allows.some((kind) => kinds.includes(kind));
   const broken: string[] = [];
   const awaited = new Map<string, Awaited>();
-  const [arrivedUs, bootUs, lastOnLink] = [
-    new Map<string, number>(),
-    new Map<string, number>(),
-    new Map<string, number>(),
-  ];
+  const arrivedUs = new Map<string, number>();
+  const bootUs = new Map<string, number>();
+  const lastOnLink = new Map<string, number>();
   const written = new Map<string, unknown[]>(IDS.map((id) => [id, []]));
   const down = new Set(IDS);
-  let [now, healUs, count] = [0, Infinity, 0];
+  let now = 0;
+  let healUs = Infinity;
+  let count = 0;
   const rule = (holds: boolean, name: string) => holds || broken.push(`${name} at ${now}`);
 
   function take(one: Awaited): void {
@@ -130,7 +131,8 @@ function brokenRules(suite: AnySuite, scenario: Scenario, isConnected: boolean):
       if (effect.kind === "persist") written.get(id)!.push(...(effect.record as unknown[]));
       if (effect.kind === "cancelTimer") awaited.delete(id + effect.name);
       if (effect.kind === "setTimer") {
-        const [earliestUs, latestUs] = [now + clock.toTrue(effect.minUs), now + clock.toTrue(effect.maxUs)];
+        const earliestUs = now + clock.toTrue(effect.minUs);
+        const latestUs = now + clock.toTrue(effect.maxUs);
         awaited.set(id + effect.name, { from: null, to: id, number: 0, earliestUs, latestUs });
       }
       if (effect.kind !== "send") return;

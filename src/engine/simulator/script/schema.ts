@@ -36,7 +36,8 @@ const interruption = {
 };
 
 const processField = { process: described(Schema.String, "The id of a process.") };
-const [SENDER, RECEIVER] = ["The id of the sender.", "The id of the receiver."];
+const SENDER = "The id of the sender.";
+const RECEIVER = "The id of the receiver.";
 const MESSAGE = "The message. If none in flight is equal to it, the most similar one of its kind is meant.";
 
 const nthField = {

@@ -281,7 +281,8 @@ function lossesLeft(
 /** Returns whether the loss that is left with the advice is clearly smaller than the problem without it. */
 function isHelp({ problem }: RemedyTest, left: Loss | undefined): boolean {
   if (left === undefined || left.isOfBalancer || problem.kind === "blocked") return true;
-  const [seconds, share] = [secondsOf(left), shareOf(left)];
+  const seconds = secondsOf(left);
+  const share = shareOf(left);
   if (problem.kind !== "failures") return share < 1;
   return share < 1 === problem.share < 1 ? seconds < HELPFUL_SHARE * problem.seconds : share < 1;
 }

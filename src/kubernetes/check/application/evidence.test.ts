@@ -3,7 +3,8 @@ import type { KubeObject } from "../../../../models/machinery/kinds/index.ts";
 import { applicationOf } from "./index.ts";
 
 function app(name: string, container: object = {}, pod: object = {}) {
-  const [metadata, labels] = [{ name, namespace: "shop" }, { app: name }];
+  const metadata = { name, namespace: "shop" };
+  const labels = { app: name };
   const spec = { containers: [{ name, image: `${name}:1`, ...container }], ...pod };
   return [
     { apiVersion: "apps/v1", kind: "Deployment", metadata, spec: { template: { metadata: { labels }, spec } } },

@@ -108,7 +108,10 @@ function programOf(
   const serverOf = (port: string | number) =>
     containersOf(object).find((one) => one === declaringContainerOf(object, port))?.name ?? container.value;
   const servers = ports.length === 0 ? [container.value] : [...new Set(ports.map(serverOf))];
-  const [start, votes, isSingle, needs] = [stated("start"), stated("quorum"), stated("single"), stated("needs")];
+  const start = stated("start");
+  const votes = stated("quorum");
+  const isSingle = stated("single");
+  const needs = stated("needs");
   const quorum =
     votes === null
       ? inferQuorum(object, containers, objects)

@@ -93,7 +93,8 @@ export const calledServices: Rule = (context) =>
  */
 function isMistakenFor(name: string, other: string): boolean {
   if (name.endsWith(`-${other}`) || other.endsWith(`-${name}`)) return true;
-  const [words, otherWords] = [name.split("-"), other.split("-")];
+  const words = name.split("-");
+  const otherWords = other.split("-");
   const [at, ...more] = words.flatMap((word, i) => (word === otherWords[i] ? [] : i));
   return (
     words.length === otherWords.length &&
@@ -140,7 +141,8 @@ export function wrongAddressesOf(
   { objects, application }: Pick<Context, "objects" | "application">,
   ports: "written" | "implied",
 ): readonly Finding[] {
-  const [namespace, providers] = [workload.metadata.namespace ?? "default", application?.providers ?? new Map()];
+  const namespace = workload.metadata.namespace ?? "default";
+  const providers = application?.providers ?? new Map();
   const found = containersOf(workload).flatMap((container) => {
     const settings = settingsOf(workload, container, objects);
     return settings.flatMap((setting) =>

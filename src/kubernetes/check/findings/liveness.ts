@@ -127,7 +127,8 @@ const MIGRATION_TASK =
 function killsStart(probed: Probed, context: Context): ReturnType<Check> {
   const { workload, container, probe, program, settings, server } = probed;
   const fix = "allow several minutes with a startupProbe";
-  const [expected, allowed] = [container.readinessProbe?.initialDelaySeconds ?? 0, allowedStartSeconds(container)];
+  const expected = container.readinessProbe?.initialDelaySeconds ?? 0;
+  const allowed = allowedStartSeconds(container);
   const kind = container.startupProbe === undefined ? "liveness" : "startup";
   const limit = `its ${kind} probe can kill it after ${allowed} s`;
   if (kind === "liveness" && expected >= Math.max(TELLING_DELAY_SECONDS, 2 * allowed))

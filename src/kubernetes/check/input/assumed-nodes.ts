@@ -96,7 +96,8 @@ export function assumedNodes(
     const wanted = name === undefined ? `nodes with ${pairs.join(", ")}: they are` : `node ${name}: it is`;
     if (hosts.some(fits)) note(object, field, `needs ${wanted} taken to exist ${OVERRIDE}`);
   }
-  const [domains, devices] = [new Set<string>(), new Set<string>()];
+  const domains = new Set<string>();
+  const devices = new Set<string>();
   for (const object of objects) {
     const spec = podSpecOf(object) ?? { containers: [] };
     const topologies = topologyKeysOf(spec).filter((key) => !(key in usual[0]!.labels));

@@ -189,7 +189,8 @@ function unmeasuredClientsOf(
   );
   const namesOf = (isStrong: boolean) =>
     untold.filter((one) => includesIt(one.dependencies) === isStrong).map(({ object }) => object.metadata.name);
-  const [probable, possible] = [[...likely, ...namesOf(true)], namesOf(false)];
+  const probable = [...likely, ...namesOf(true)];
+  const possible = namesOf(false);
   if (isOutage && loss.workload?.isStore && clients.length === 0 && workloads.length > 1)
     return { clauses: ["its clients are unknown, and may go down too"], count: 0.5 };
   return {

@@ -167,7 +167,9 @@ function observedCause({ figures, culprit }: Loss): string {
 function tested(text: string, loss: Loss, changes: RemedyTest["changes"] | undefined): Remedy {
   if (changes === undefined) return { text };
   const { incident, target, culprit } = loss;
-  const [seconds, share, service] = [secondsOf(loss), shareOf(loss), subjectName(loss.service)];
+  const seconds = secondsOf(loss);
+  const share = shareOf(loss);
+  const service = subjectName(loss.service);
   const problem = { kind: "failures", seconds, share, service } as const;
   return { text, test: { workload: displayName(culprit), changes, incident, target, problem } };
 }

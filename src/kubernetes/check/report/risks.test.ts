@@ -284,7 +284,8 @@ test("blocked drains leave one of the three first places to the longest outage",
 });
 
 test("the worst cause is blamed, not the workload that was away longest", () => {
-  const [web, db] = [losing("node-lost", 300), losing("node-lost", 20, 1, "db")];
+  const web = losing("node-lost", 300);
+  const db = losing("node-lost", 20, 1, "db");
   const services = [{ ...web.services[0]!, causedBy: [named("Deployment", "db"), named("Deployment")] }];
   const incidents = [{ ...web, services, workloads: [...web.workloads, ...db.workloads] }];
   expect(assess({ incidents }).risks).toMatchObject([{ name: "db" }]);
@@ -439,7 +440,8 @@ describe("advice for single pods", () => {
 });
 
 test("a backend that an incident spared is not blamed for an Ingress", () => {
-  const [web, api] = [losing("node-lost", 350), losing("node-lost", 0, 1, "api")];
+  const web = losing("node-lost", 350);
+  const api = losing("node-lost", 0, 1, "api");
   const causedBy = [named("Deployment", "api"), named("Deployment")];
   const services = [{ ...web.services[0]!, kind: "Ingress", causedBy }];
   const workloads = causedBy.map((metadata) => {
@@ -574,7 +576,8 @@ test("a failure does not hide a shorter outage of another Service", () => {
     ...one,
     services: [...one.services, { ...one.services[0]!, name: "api" }],
   });
-  const [lost, drained] = [losing("node-lost", 351), withApi(losing("node-drained", 20))];
+  const lost = losing("node-lost", 351);
+  const drained = withApi(losing("node-drained", 20));
   expect(assess({ incidents: [lost, drained] }, null, limit(60)).risks).toMatchObject([
     { severity: "failure", text: "takes Service shop/web down for 351 s in node-lost" },
     { severity: "warning", text: "takes Service shop/api down for 20 s in node-drained" },

@@ -309,7 +309,8 @@ function guessChoices(guesses: readonly Guess[]): readonly string[] {
   const hasNeeds = (group: readonly Guess[]) => Number(group.some(isNeed));
   const groups = [...groupBy(guesses, displayName).values()].sort((a, b) => hasNeeds(b) - hasNeeds(a));
   const clauses = groups.map((group) => {
-    const [name, namespace] = [shortNameOf(group[0]!), group[0]!.namespace];
+    const name = shortNameOf(group[0]!);
+    const namespace = group[0]!.namespace;
     const dependencies = (verb: string, isWeak: true | undefined) => {
       const services = group.flatMap((one) => (one.isWeak === isWeak ? (one.service ?? []) : []));
       return services.length === 0 ? [] : [`${verb} ${joinNames(services)}`];

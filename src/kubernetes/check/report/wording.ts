@@ -57,7 +57,8 @@ export function suggestionsOf({ fix, advice }: Risk): readonly Omit<Advice, "out
 export function adviceLines(risk: Risk, hasSuggestions = true): readonly string[] {
   const { advice = [] } = risk;
   const having = (outcome: Advice["outcome"]) => advice.filter((one) => one.outcome === outcome);
-  const [helping, refuted] = [having("helps"), having("no-help")];
+  const helping = having("helps");
+  const refuted = having("no-help");
   const effects = (some: readonly Advice[]) =>
     [...new Set(some.map(({ effect }) => otherSubjectOf(effect!, risk) + effectInWords(effect!)))].join("; ");
   const untested = hasSuggestions ? suggestionsOf(risk).map(adviceInWords) : [];

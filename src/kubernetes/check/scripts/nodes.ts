@@ -81,7 +81,8 @@ export function* drain(
  */
 export function* upgrade(trial: Trial, target: IncidentTarget, blocked: BlockedOperation[]): IncidentScript {
   for (const node of target.nodes) {
-    const [one, before] = [{ ...target, nodes: [node] }, blocked.length];
+    const one = { ...target, nodes: [node] };
+    const before = blocked.length;
     yield* drain(trial, one, blocked, target.nodes.slice(target.nodes.indexOf(node)));
     if (blocked.length > before) return;
     yield* restart(trial, one);

@@ -59,10 +59,8 @@ test("a rule has its own message, reason and path", () => {
 
 test("a transition rule compares elements by their keys, and needs an old value unless that is optional", () => {
   const schema = list(object({ k: TEXT, v: ruled(TEXT, "self == oldSelf", { message: "fixed" }) }), KEYED);
-  const [one, two] = [
-    { k: "1", v: "a" },
-    { k: "2", v: "b" },
-  ];
+  const one = { k: "1", v: "a" };
+  const two = { k: "2", v: "b" };
   expect(validate(schema, [two, one], [one])).toEqual([]);
   expect(validate(schema, [two, { ...one, v: "c" }], [one])).toEqual(['a[1].v: Invalid value: "c": fixed']);
   expect(validate(ruled(TEXT, "oldSelf.hasValue()", { optionalOldSelf: true }), "new")).toHaveLength(1);

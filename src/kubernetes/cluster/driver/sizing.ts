@@ -171,7 +171,9 @@ function largeEnough(objects: readonly KubeObject[]): ClusterOptions {
   const zones = Math.max(ZONES, Math.min(10, needed.zones));
   // Use one node more than the number of pods that need separate nodes, so that a lost node can be replaced.
   const count = Math.min(NODES_MAX, Math.max(zones * NODES_A_ZONE, needed.nodes + 1));
-  let [cpu, memory, pods] = [0, 0, 0];
+  let cpu = 0;
+  let memory = 0;
+  let pods = 0;
   for (const object of objects) {
     const spec = podSpecOf(object);
     if (spec === null) continue;

@@ -85,7 +85,9 @@ export function podStatusOf(pod: Pod, runs: boolean): Status {
   const { name, namespace = "default", deletionTimestamp } = pod.metadata;
   const { nodeName = "" } = pod.spec;
   const as = (tone: HealthLevel, text: string): Status => ({
-    ...{ kind: "pod", name: `${namespace}/${name}`, tone },
+    kind: "pod",
+    name: `${namespace}/${name}`,
+    tone,
     text: nodeName === "" ? text : `${text} on ${nodeName}`,
   });
   if (deletionTimestamp !== undefined) return as("leaving", "is being deleted");

@@ -67,7 +67,8 @@ export function whyNotRunning(cluster: ObjectSource, object: KubeObject): string
   const having = (health: ReturnType<typeof podHealth>) => pods.filter((pod) => podHealth(pod) === health);
   // A Job says itself when enough of its pods have succeeded.
   const ready = having("ready").length + (object.kind === "Pod" ? having("succeeded").length : 0);
-  const [[waiting], [failed]] = [having("unready"), having("failed")];
+  const [waiting] = having("unready");
+  const [failed] = having("failed");
   if (ready >= wanted && waiting === undefined) return null;
   const count = wanted > 1 ? `${ready} of ${wanted} pods are ready: ` : "";
   if (waiting !== undefined) return count + whyWaiting(waiting, cluster);

@@ -34,7 +34,9 @@ const DEFINITION = {
     conversion: { strategy: "None" },
     versions: [
       {
-        ...{ name: "v1", served: true, storage: true },
+        name: "v1",
+        served: true,
+        storage: true,
         schema: { openAPIV3Schema: { type: "object", properties: { spec } } },
         subresources: { status: {}, scale: { specReplicasPath: ".spec.n", statusReplicasPath: ".status.n" } },
         additionalPrinterColumns: [{ name: "N", type: "integer", jsonPath: ".spec.n" }],
@@ -45,7 +47,9 @@ const DEFINITION = {
 };
 
 const THING = {
-  ...{ apiVersion: "example.com/v1", kind: "Thing", metadata: { name: "a" } },
+  apiVersion: "example.com/v1",
+  kind: "Thing",
+  metadata: { name: "a" },
   spec: {
     n: 1,
     keyed: [{ key: "a" }],

@@ -95,7 +95,8 @@ describe("warnings", () => {
   });
 
   test("and of an ephemeral container, which never starts", () => {
-    const [pods, container] = [`${CORE}/pods`, { name: "main", image: "app:1" }];
+    const pods = `${CORE}/pods`;
+    const container = { name: "main", image: "app:1" };
     const pod = api.ask("POST", pods, { metadata: { name: "debugged" }, spec: { containers: [container] } }).body;
     const spec = { ...pod.spec, ephemeralContainers: [{ ...container, name: "shell" }] };
     const { headers } = api.ask("PUT", `${pods}/debugged/ephemeralcontainers`, { ...pod, spec });

@@ -150,7 +150,8 @@ export function kubectlSet(given: ParsedCommand): CommandResult {
     targets.flatMap((target) =>
       images.map((text) => {
         const at = text.indexOf("=");
-        const [container, image] = [text.slice(0, at), text.slice(at + 1)];
+        const container = text.slice(0, at);
+        const image = text.slice(at + 1);
         return stepFor(target, { kind: "setImage", ...fields(target), container, image }, (before, after) =>
           before !== null && before.metadata.generation === after?.metadata.generation
             ? ""

@@ -3,7 +3,11 @@ import { wallOf } from "../../../../models/machinery/time.ts";
 import { type CommandResult, completionsOf, type KubectlContext, runCommandLine } from "./index.ts";
 
 const meta = (name: string, more = {}) => ({
-  ...{ name, namespace: "default", uid: name, resourceVersion: "1", creationTimestamp: "2026-01-01T00:00:00Z" },
+  name,
+  namespace: "default",
+  uid: name,
+  resourceVersion: "1",
+  creationTimestamp: "2026-01-01T00:00:00Z",
   ...more,
 });
 const pod = (name: string, more = {}, nodeName = "node-1") => ({

@@ -111,7 +111,8 @@ class ParsedFile implements Documents {
 
   #place(offset: number): SourcePosition {
     this.#lines ??= [0, ...Array.from(this.#text.matchAll(/\n/g), ({ index }) => index + 1)];
-    let [low, high] = [0, this.#lines.length];
+    let low = 0;
+    let high = this.#lines.length;
     while (high - low > 1) {
       const middle = (low + high) >> 1;
       if (this.#lines[middle]! <= offset) low = middle;

@@ -60,7 +60,8 @@ export function storageClass(name: string, isDefault: boolean): KubeObject {
 
 /** Returns how many nodes and zones a cluster needs for pods that must run on different nodes or in different zones. */
 export function topologyNeeded(objects: readonly KubeObject[]): { readonly nodes: number; readonly zones: number } {
-  let [nodes, zones] = [1, 1];
+  let nodes = 1;
+  let zones = 1;
   for (const object of objects) {
     const spec = podSpecOf(object);
     const wanted = desiredPodCount(object);

@@ -109,7 +109,8 @@ function compare(before: unknown, after: unknown, path: readonly string[], chang
     changes.push(`endpoint ${path.at(-1)} ${endpointText(before)} → ${endpointText(after)}`);
     return;
   }
-  const [was, is] = [fieldsOf(before), fieldsOf(after)];
+  const was = fieldsOf(before);
+  const is = fieldsOf(after);
   if (was === null && is === null) {
     changes.push(`${pathText(path)} ${valueText(before)} → ${valueText(after)}`);
     return;
@@ -126,7 +127,8 @@ function compare(before: unknown, after: unknown, path: readonly string[], chang
     if (IGNORED_FIELDS.test(name) || (path.at(-1) === "conditions" && DERIVED_CONDITIONS.test(name))) continue;
     // The reason of a condition is only shown when the condition is new.
     if (name === "reason" && path.includes("conditions")) continue;
-    const [left, right] = [was?.[name], is?.[name]];
+    const left = was?.[name];
+    const right = is?.[name];
     if (JSON.stringify(left) !== JSON.stringify(right)) compare(left, right, [...path, name], changes);
   }
 }

@@ -7,7 +7,9 @@ import { truncate } from "../../../engine/narration/text.ts";
 import { objectLabel } from "./objects.ts";
 
 /** The maximum number of objects, and the maximum lengths of one field and of all fields of an object. */
-const [OBJECTS_MAX, FIELD_LENGTH_MAX, LENGTH_MAX] = [5, 200, 440];
+const OBJECTS_MAX = 5;
+const FIELD_LENGTH_MAX = 200;
+const LENGTH_MAX = 440;
 
 /** The fields that only identify an object, and the data of Secrets and ConfigMaps. */
 const OMITTED = new Set(["apiVersion", "kind", "name", "namespace", "uid", "data", "stringData", "binaryData"]);

@@ -63,7 +63,9 @@ function waitersFor(
   objects: readonly KubeObject[],
   standstill: Standstill<ClusterTypes>,
 ): readonly Waiter[] {
-  const [key, uid, claims] = [keyOf(object), object.metadata.uid ?? "", awaitedClaims(object)];
+  const key = keyOf(object);
+  const uid = object.metadata.uid ?? "";
+  const claims = awaitedClaims(object);
   const node = object.kind === "Pod" ? ((object as Pod).spec.nodeName ?? "") : null;
   const missing = claims.filter(
     (claim) => !objects.some((one) => one.kind === "PersistentVolumeClaim" && keyOf(one) === claim),

@@ -217,7 +217,8 @@ function eventText(event: KubeObject): string {
  * holder changes.
  */
 function leaseText(before: Lease | null, after: Lease | null): Pick<NarratedLine, "what" | "weight"> {
-  const [was, is] = [before?.spec?.holderIdentity ?? "", after?.spec?.holderIdentity ?? ""];
+  const was = before?.spec?.holderIdentity ?? "";
+  const is = after?.spec?.holderIdentity ?? "";
   const name = objectLabel((after ?? before)!);
   if (was === is) return { what: `renew ${name}`, weight: WEIGHT.plumbing };
   const holder = is === "" ? "nobody holds it" : `${is.replace(/_.*/, "")} holds it`;

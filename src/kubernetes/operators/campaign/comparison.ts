@@ -56,16 +56,15 @@ export function differenceInObjects(
     const found = own!.get(group) ?? [];
     const expected = others.map((groups) => groups.get(group) ?? []);
     const counts = expected.map(({ length }) => length);
-    const [min, max] = [Math.min(...counts), Math.max(...counts)];
+    const min = Math.min(...counts);
+    const max = Math.max(...counts);
     if (found.length < min || found.length > max) {
       const names = [...outcome.objects.keys()].filter((id) => id !== group && groupOf(id) === group);
       const which = names.length === 0 ? "" : ` (${JSON.stringify(joinNames(names.map(keyOfId), NAMES_SHOWN))})`;
       ofExistence.push(describeCount(group, found.length, min, max) + which);
     } else {
-      const [atRest, afterwards] = [
-        expected.slice(0, references.length).flat(),
-        expected.slice(references.length).flat(),
-      ];
+      const atRest = expected.slice(0, references.length).flat();
+      const afterwards = expected.slice(references.length).flat();
       for (const content of found)
         ofFields.push(
           ...differences(content, atRest, afterwards, "").map((one) => ({ ...one, text: group + one.text })),

@@ -21,7 +21,8 @@ export function withEarlyDeletionsUndone(
 ): Outcome {
   let result = outcome;
   for (const [id, contents] of deleted) {
-    const [found, expected] = [outcome.objects.get(id) ?? [], reference.objects.get(id) ?? []];
+    const found = outcome.objects.get(id) ?? [];
+    const expected = reference.objects.get(id) ?? [];
     const deletionsIn = (one: Outcome) => one.deleted.get(id) ?? 0;
     const count = Math.min(expected.length - found.length, contents.length, deletionsIn(outcome));
     if (count <= 0) continue;

@@ -183,7 +183,8 @@ export class Interceptor {
       case "slowAnswer":
         pass(turn, (response, later) => {
           inject();
-          const [name, us] = [ANSWER_TIMER + call.id, around.lastsUs(fault)!];
+          const name = ANSWER_TIMER + call.id;
+          const us = around.lastsUs(fault)!;
           later.memory.slowAnswers.set(name, {
             kind: "send",
             to: from,
@@ -206,7 +207,8 @@ export class Interceptor {
         break;
       case "laggingCache": {
         inject();
-        const [us, owner] = [around.lastsUs(fault)!, around.ownerOf(call)];
+        const us = around.lastsUs(fault)!;
+        const owner = around.ownerOf(call);
         turn.memory.held.set(resource, turn.memory.held.get(resource) ?? []);
         turn.setTimer(LAG_TIMER + resource, us);
         pass(turn, (response, later) => {

@@ -128,7 +128,8 @@ test("a scenario from a file needs no plan, and `ignore` leaves out what it name
   const text = JSON.stringify(pointOf(planned, 'crashAfterWrite at "create secrets').scenario);
   const run = (suite: AnySuite) =>
     runScenario(suite, decode(suite.schema, { ...JSON.parse(text), suite: suite.name }, "it"));
-  const [first, second] = [run(suiteWith("crash")), run(suiteWith("crash", { ignore: ["secrets/a-p*"] }))];
+  const first = run(suiteWith("crash"));
+  const second = run(suiteWith("crash", { ignore: ["secrets/a-p*"] }));
   expect([first.verdict.kind, second.verdict.kind]).toEqual(["violated", "holds"]);
 });
 
@@ -223,8 +224,10 @@ test("an operator loses a pod. It may miss one that is replaced while it is down
   const correct = agentWith("pod", "none", { ...generated, samples: [{ ...widget, spec: {} }] });
   const at = (point: string) => pointOf(correct, point, 'step 2 of "Widget a: create, pod a-0 is deleted"').scenario;
   const [once, lasting] = ["once at", "at"].map((how) => at(`failedWrite ${how} "create configmaps`));
-  const [crash, kill] = [at('crashAfterWrite at "create configmaps'), at("kill")];
-  const [ofPod, ofSet] = [agentWith("pod", "tries-once"), agentWith("set", "tries-once")];
+  const crash = at('crashAfterWrite at "create configmaps');
+  const kill = at("kill");
+  const ofPod = agentWith("pod", "tries-once");
+  const ofSet = agentWith("set", "tries-once");
   expect(verdictOf(correct, lasting)).toBe("holds");
   expect(verdictOf(ofPod, lasting)).toMatch("has status.role leader, but follower");
   const renaming = agentWith("pod", "", { env: { MODE: "pod", BUG: "tries-once", SERIAL: "1" } });
@@ -241,7 +244,8 @@ test("an operator loses a pod. It may miss one that is replaced while it is down
 });
 
 test("a write that is refused until the next tick is a violation, and an edit is followed by a wait", () => {
-  const [correct, faulty] = [agentWith("tick", "none", generated), agentWith("tick", "exists")];
+  const correct = agentWith("tick", "none", generated);
+  const faulty = agentWith("tick", "exists");
   const at = 'lostAnswer at "create configmaps default/a-1"';
   expect(verdictOf(faulty, pointOf(faulty, at).scenario)).toMatch(
     /^no-lasting-error: after the fault, "create configmaps default\/a-1" is refused \d+ times in .* already exists/,

@@ -323,7 +323,8 @@ function staleRestarts(
     // operator before it does harm.
     return [of(rank, write, last), ...(step?.kind === "delete" ? [of(rank, write, last, step.resource)] : [])];
   });
-  const [first, next] = [writes[0], later[0]];
+  const first = writes[0];
+  const next = later[0];
   if (ofDeletions.length > 0 || first === undefined || next === undefined) return ofDeletions;
   const deletes = next.scenario.workload.at(-1)!.kind === "delete" || next.reference.writes.some(isDeletion);
   return deletes ? [] : [of(1, first, next)];

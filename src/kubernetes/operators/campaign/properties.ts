@@ -337,7 +337,8 @@ function omittedWrites({ scenario, recorder, first }: CheckedRun): Evidence {
   const names = new Set(first[0]!.writes.filter(({ isVisible }) => isVisible).map(describeWrite));
   const omitted = [...names].flatMap((name) => {
     const countIn = (writes: readonly RecordedWrite[]) => writes.filter((one) => describeWrite(one) === name).length;
-    const [count, usual] = [countIn(made), Math.min(...first.map(({ writes }) => countIn(writes)))];
+    const count = countIn(made);
+    const usual = Math.min(...first.map(({ writes }) => countIn(writes)));
     return count >= usual ? [] : count === 0 ? name : `${name} (${usual - count} of ${usual} times)`;
   });
   return omitted.length === 0 ? {} : { writtenOnlyWithoutFaults: joinNames(omitted, OMITTED_SHOWN) };

@@ -4,7 +4,8 @@ import { type Outcome, surplusIn } from "./comparison.ts";
 import { contentOf } from "./objects.ts";
 import { allowedCountIn } from "./ranges.ts";
 
-const [POOL, PODS] = ["pools.example.com a", "pods a-*"];
+const POOL = "pools.example.com a";
+const PODS = "pods a-*";
 const SPEC = { capacity: { bufferMin: 1, bufferMax: 3, poolMin: 0, poolMax: 5 } };
 
 function outcome(pods: number, status: object = { total: pods }, spec: object = SPEC, images = ["a"]): Outcome {

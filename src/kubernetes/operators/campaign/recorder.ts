@@ -201,7 +201,8 @@ export class Recorder {
         const id = idOf(resource, object);
         objects.set(id, [...(objects.get(id) ?? []), this.#contentOf(resource, object)!]);
       }
-    const [created, deleted] = [new Map(this.#created), new Map(this.#deleted)];
+    const created = new Map(this.#created);
+    const deleted = new Map(this.#deleted);
     this.#outcome = {
       objects,
       created,
@@ -289,7 +290,9 @@ export class Recorder {
     const name = describeWrite(write);
     const nth = (this.#requests.get(name) ?? 0) + 1;
     this.#requests.set(name, nth);
-    const [atUs, { revision }, { resource }] = [this.#world.now, this.ledger, request];
+    const atUs = this.#world.now;
+    const { revision } = this.ledger;
+    const { resource } = request;
     return (response) => {
       const failure = failureOf(response);
       if (failure !== null) {

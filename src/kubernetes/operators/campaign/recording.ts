@@ -236,7 +236,8 @@ function inject(world: World<OperatorTypes>, what: Injection, recorder: Recorder
 }
 
 function describeInjection({ fault, write, program, us }: Injection): string {
-  const [request, time] = [`"${describeWrite(write)}"`, formatMicros(us)];
+  const request = `"${describeWrite(write)}"`;
+  const time = formatMicros(us);
   switch (fault.kind) {
     case "crashAfterWrite":
       return `${program} is killed for ${time} right after ${request}`;

@@ -290,7 +290,8 @@ export class References {
     const { verdict, virtualUs } = runScenario({ ...suite, properties }, scenario);
     const steps = scenario.workload.filter(isStep);
     const answers = answersIn(scenario, recorder);
-    const [lastMs, restUs] = [steps.at(-1)?.atMs ?? 0, recorder.activeUs];
+    const lastMs = steps.at(-1)?.atMs ?? 0;
+    const restUs = recorder.activeUs;
     const gap = verdict.kind === "unknown" ? (undecidedReason ?? verdict.reason) : null;
     const isLooping = hotLoopIn(recorder.writes) !== null;
     const isCutShort =

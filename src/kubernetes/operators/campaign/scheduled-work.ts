@@ -38,7 +38,8 @@ export function waitsLong({ steps }: ResourceWorkload): boolean {
  * @param last the last stage of the workload
  */
 export function waitForWork(workload: ResourceWorkload, last: Stage, references: References): ResourceWorkload | null {
-  const [fromMs, untilMs] = [last.scenario.phases.chaosMs, last.atMs + PATIENCE_MS];
+  const fromMs = last.scenario.phases.chaosMs;
+  const untilMs = last.atMs + PATIENCE_MS;
   const { writes, forbidden, hasDefect, failure } = references.until(last.scenario, untilMs * 1000);
   const scheduled = writes.filter(
     (write) =>

@@ -37,7 +37,8 @@ export class Senders {
 
   /** Returns the frames of the operator's own module that have sent a write, innermost first. Node programs have none. */
   of(program: ProcessId, { verb, resource, key }: Write): readonly GoFrame[] {
-    const [[namespace, name], [withGroup = "", subresource]] = [splitKey(key), resource.split("/")];
+    const [namespace, name] = splitKey(key);
+    const [withGroup = "", subresource] = resource.split("/");
     const hasName = subresource !== undefined || (verb !== "create" && verb !== "deletecollection");
     const path = [namespace && `namespaces/${namespace}`, withGroup.split(".")[0], hasName && name, subresource];
     const stack = this.#stacks.get(`${program} ${METHODS[verb]} ${path.filter(Boolean).join("/")}`) ?? [];

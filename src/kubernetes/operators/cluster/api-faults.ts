@@ -41,7 +41,8 @@ export function performApiFault(world: World<ClusterTypes>, operation: ApiFaultO
   try {
     const named =
       fault.resource === undefined ? fault : { ...fault, resource: resolveResource(view, fault.resource).name };
-    const [name, lastsUs] = [`${fault.kind}-${index}`, Math.round(durationMs * 1000)];
+    const name = `${fault.kind}-${index}`;
+    const lastsUs = Math.round(durationMs * 1000);
     commandApiServers(world, { name, fault: named, lastsUs });
     if (fault.when === undefined) world.countFault(fault.kind);
     else countOnceBegun(world, name, fault.kind, world.now + lastsUs);

@@ -18,7 +18,8 @@ export function parseRequest(text: string): ParsedRequest | null {
   const headers: Record<string, string | readonly string[]> = {};
   for (const line of lines) {
     const colon = line.indexOf(":");
-    const [name, value] = [line.slice(0, colon).toLowerCase(), line.slice(colon + 1).trim()];
+    const name = line.slice(0, colon).toLowerCase();
+    const value = line.slice(colon + 1).trim();
     // Groups and extra values of an impersonated user each have a header of their own.
     headers[name] = name.startsWith("impersonate-") ? [headers[name] ?? [], value].flat() : value;
   }

@@ -82,7 +82,9 @@ test("a program converts its custom resources at a URL or an external name, and 
 
 describe("what has no effect in a simulation", () => {
   const object = (apiVersion: string, kind: string, fields: object = {}) => ({
-    ...{ apiVersion, kind, metadata: { name: "a" } },
+    apiVersion,
+    kind,
+    metadata: { name: "a" },
     ...fields,
   });
   const secure = { metadata: { name: "a", labels: { "pod-security.kubernetes.io/enforce": "baseline" } } };

@@ -19,7 +19,9 @@ const named = (apiVersion: string, kind: string, name: string, rest: object, nam
 const labels = { "control-plane": "manager" };
 const service = { namespace: "ops", name: "hooks" };
 const versions = Object.entries({ v1: "size", v2: "count" }).map(([name, field]) => ({
-  ...{ name, served: true, storage: name === "v1" },
+  name,
+  served: true,
+  storage: name === "v1",
   schema: { openAPIV3Schema: { type: "object", properties: { [field]: { type: "integer" }, by: { type: "string" } } } },
 }));
 const manager = {
@@ -42,7 +44,10 @@ const RBAC = "rbac.authorization.k8s.io";
 const OBJECTS = [
   named("apiextensions.k8s.io/v1", "CustomResourceDefinition", "geese.example.com", {
     spec: {
-      ...{ group: "example.com", scope: "Namespaced", names: { plural: "geese", kind: "Goose" }, versions },
+      group: "example.com",
+      scope: "Namespaced",
+      names: { plural: "geese", kind: "Goose" },
+      versions,
       conversion: { strategy: "Webhook", webhook: { clientConfig: { service }, conversionReviewVersions: ["v1"] } },
     },
   }),
@@ -68,7 +73,9 @@ const OBJECTS = [
   named("admissionregistration.k8s.io/v1", "MutatingWebhookConfiguration", "geese", {
     webhooks: [
       {
-        ...{ name: "geese.example.com", admissionReviewVersions: ["v1"], sideEffects: "None" },
+        name: "geese.example.com",
+        admissionReviewVersions: ["v1"],
+        sideEffects: "None",
         clientConfig: { service: { ...service, path: "/mutate" } },
         rules: [{ apiGroups: ["example.com"], apiVersions: ["*"], resources: ["geese"], operations: ["CREATE"] }],
       },
@@ -135,14 +142,18 @@ describe("a program in place of its Deployment", () => {
       },
       properties: [
         eventually("is seen", (cluster) => {
-          const [goose, deployments] = [cluster.get("geese.example.com", "a", "ops"), cluster.list("deployments")];
+          const goose = cluster.get("geese.example.com", "a", "ops");
+          const deployments = cluster.list("deployments");
           found = { ...cluster.programs[0]?.state.exports?.seen, goose, deployments };
           return true;
         }),
       ],
     });
     expect(found).toEqual({
-      ...{ args: ["--in=ops"], file: "hello", key: "-----BEGIN", deployments: [] },
+      args: ["--in=ops"],
+      file: "hello",
+      key: "-----BEGIN",
+      deployments: [],
       ageSeconds: expect.toBeOneOf([6, 7, 8, 9]),
       goose: expect.objectContaining({ apiVersion: "example.com/v1", size: 3, by: "webhook" }),
       exec: 'hi from db{"metadata":{},"status":"Success"}',

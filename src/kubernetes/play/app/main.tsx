@@ -232,7 +232,8 @@ function usePace(nowMs: number, setPace: (pace: number) => void): void {
   const latest = useRef(nowMs);
   latest.current = nowMs;
   useEffect(() => {
-    let [before, at] = [latest.current, performance.now()];
+    let before = latest.current;
+    let at = performance.now();
     const timer = setInterval(() => {
       const now = performance.now();
       setPace((latest.current - before) / (now - at));

@@ -63,7 +63,8 @@ interface IncidentsProperties extends Pick<Actions, "onToggle"> {
 function Incidents({ incidents, hosts, onToggle }: IncidentsProperties) {
   const [chosen, setOne] = useState<string | null>(null);
   const [chosenOther, setOther] = useState<string | null>(null);
-  const [one, other] = [chosen ?? hosts[0] ?? "", chosenOther ?? hosts[1] ?? ""];
+  const one = chosen ?? hosts[0] ?? "";
+  const other = chosenOther ?? hosts[1] ?? "";
   const choice = (value: string, onChange: (host: string) => void, label: string) => (
     <select value={value} onChange={(event) => onChange(event.currentTarget.value)} aria-label={label}>
       {hosts.map((host) => (

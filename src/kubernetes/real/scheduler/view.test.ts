@@ -7,10 +7,14 @@ import type { Loose } from "../../../../properties/cluster/testing.ts";
 import { cacheObject, follow, followAnswer, type SchedulerReport } from "./view.ts";
 
 const podOf = (name: string, nodeName = ""): Loose => ({
-  ...{ apiVersion: "v1", kind: "Pod", metadata: { name, namespace: "default", uid: name } },
+  apiVersion: "v1",
+  kind: "Pod",
+  metadata: { name, namespace: "default", uid: name },
   spec: { nodeName, containers: [{ name: "main" }] },
 });
-const [first, second, running] = [podOf("first"), podOf("second"), podOf("running", "n1")];
+const first = podOf("first");
+const second = podOf("second");
+const running = podOf("running", "n1");
 const node = { apiVersion: "v1", kind: "Node", metadata: { name: "n1" } };
 
 /** Returns a turn whose informers show one node, a pod on it, and two pods that wait. */
@@ -43,8 +47,11 @@ test("a decision counts the pods that were assumed before its attempt began", ()
 test("a rejection has its victims, and the nominations of the last report of the queue", () => {
   const nominated = [{ key: "default/second", uid: "second", node: "n1" }];
   const { lastDecision } = turnAfter({ kind: "queue", waiting: [], nominated }, attempt(first), {
-    ...{ kind: "rejected", message: "full", plugins: ["NodeResourcesFit"] },
-    ...{ nominated: "n1", victims: ["running"] },
+    kind: "rejected",
+    message: "full",
+    plugins: ["NodeResourcesFit"],
+    nominated: "n1",
+    victims: ["running"],
   }).state;
   expect(lastDecision).toMatchObject({ node: "", nominated: "n1", victims: [{ pod: running }] });
   expect(mapGet(lastDecision!.nominations, "n1")).toMatchObject([{ pod: second }]);

@@ -150,10 +150,21 @@ function decide({ state }: SchedulerTurn, result: Partial<Decision>): void {
   const { pod, queued } = state.attempt!;
   state.attempt = null;
   state.lastDecision = {
-    ...{ number: (state.lastDecision?.number ?? 0) + 1, pod, schedulerName: queued.schedulerName },
-    ...{ snapshot: state.snapshot.nodes, nominations: state.queue.nominator.byNode, assumed: state.storage },
-    ...{ start: 0, tieBreak: 0, scores: [], node: "", message: "", unschedulablePlugins: [], nominated: "" },
-    ...{ victims: [], ...result },
+    number: (state.lastDecision?.number ?? 0) + 1,
+    pod,
+    schedulerName: queued.schedulerName,
+    snapshot: state.snapshot.nodes,
+    nominations: state.queue.nominator.byNode,
+    assumed: state.storage,
+    start: 0,
+    tieBreak: 0,
+    scores: [],
+    node: "",
+    message: "",
+    unschedulablePlugins: [],
+    nominated: "",
+    victims: [],
+    ...result,
   };
 }
 
@@ -170,7 +181,9 @@ function reject(turn: SchedulerTurn, report: Extract<SchedulerReport, { kind: "r
   const onNode = nodesOf(state.snapshot.nodes).find(({ name }) => name === nominated)?.pods ?? [];
   decide(turn, {
     ...(latest?.status && { pod: { ...pod, pod: { ...pod.pod, status: latest.status } } }),
-    ...{ message, unschedulablePlugins: plugins, nominated },
+    message,
+    unschedulablePlugins: plugins,
+    nominated,
     victims: onNode.filter((other) => victims.includes(uidOf(other.pod))),
   });
 }

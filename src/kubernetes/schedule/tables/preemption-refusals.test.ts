@@ -1,7 +1,10 @@
 import { describe, expect, test } from "vitest";
 import { asking, type Fields, named, node, pod, type Row, scheduled, selector } from "./rows.ts";
 
-const [LOW, MID, HIGH, VERY_HIGH] = [0, 100, 1000, 10_000];
+const LOW = 0;
+const MID = 100;
+const HIGH = 1000;
+const VERY_HIGH = 10_000;
 const SMALL = { cpu: "100m", memory: "100" };
 const MEDIUM = { cpu: "200m", memory: "200" };
 const LARGE = { cpu: "300m", memory: "300" };

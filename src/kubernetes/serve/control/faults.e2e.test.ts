@@ -148,7 +148,8 @@ test("cassandra-operator#398: an operator that cleans up when it sees a pod term
 });
 
 test("cass-operator#412: a restarted operator sees its object terminating, although a new one has its name", async () => {
-  const [all, one] = [`${CORE}/configmaps`, `${CORE}/configmaps/datacenter`];
+  const all = `${CORE}/configmaps`;
+  const one = `${CORE}/configmaps/datacenter`;
   const datacenter = { metadata: { name: "datacenter", finalizers: ["example.com/delete-claims"] } };
   const before = await informer(`${all}?`);
   await inject("stale", { staleApiServer: { resource: "cm", when: "terminating" } });

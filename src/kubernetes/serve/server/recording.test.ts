@@ -22,7 +22,8 @@ test.each(["new", "existing"])("only its owner can read a recording in a file th
 });
 
 test("a recording that breaks off anywhere after its first line is read up to its last whole event", async () => {
-  const [file, cut] = [join(directory, "whole.json"), join(directory, "cut.json")];
+  const file = join(directory, "whole.json");
+  const cut = join(directory, "cut.json");
   const recording = new RecordingWriter(file, { suite: "served" } as never);
   const events = [1, 2.5].map((atMs) => ({ kind: "heal", atMs, name: 'é},\n"' }) as const);
   const sizes = [statSync(file).size];

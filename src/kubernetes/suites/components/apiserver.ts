@@ -46,7 +46,8 @@ type Slot = Subject & { readonly stored: ManifestSpec | null };
 /** Generates an object that is live, terminating or missing. */
 function slot(resource: string, namespace: string, name: string, share: number): Arbitrary<Slot> {
   const { apiVersion, kind, content, history = oneOf({}) } = KINDS[resource]!;
-  const [target, uid] = [{ resource, namespace, name }, `${resource}-${namespace}-${name}`];
+  const target = { resource, namespace, name };
+  const uid = `${resource}-${namespace}-${name}`;
   const since = weighted([resource === "namespaces" ? 60 : 15, 0], [1, 2], [1, 20], [1, 40]);
   const exists = fc.nat(99).map((percent) => percent < share * 100);
   return fc.tuple(merged(metadata, content), history, exists, since).map(([drawn, past, isStored, sinceSeconds]) => {

@@ -7,7 +7,8 @@ import { API_WRITE } from "../../cluster/system/digest.ts";
 import { LAST_CHANGE_MS } from "./changes.ts";
 import { type Component, few, type Inputs } from "./component.ts";
 
-const [MANAGER, API] = ["controller-manager-1", "api-1"];
+const MANAGER = "controller-manager-1";
+const API = "api-1";
 
 export const TO_API = { from: MANAGER, to: API } as const;
 const FROM_API = { from: API, to: MANAGER } as const;

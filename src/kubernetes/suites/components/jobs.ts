@@ -113,7 +113,8 @@ function podStatusOf(pod: PodChoices, restartPolicy: string): object {
   const phase = phaseOf(pod);
   if (stage === "unscheduled" || stage === "rejected") return { phase };
   const ready = stage === "running" && pod.isReady;
-  const [waiting, running] = [{ waiting: { reason: "PodInitializing" } }, { running: { startedAt: ago(age) } }];
+  const waiting = { waiting: { reason: "PodInitializing" } };
+  const running = { running: { startedAt: ago(age) } };
   const ended = (exitCode: number, since: number = age) => ({ terminated: { exitCode, finishedAt: ago(since) } });
   // The sidecar stops a moment after the main container.
   const states = {

@@ -83,7 +83,8 @@ const AVAILABLE: Partial<Stage> = { phase: "Running", node: "node-1", isReady: t
 
 /** Returns the part of a pod that its life has given it: its node, its times and its status. */
 function lifeAt({ phase, node, isReady, ages, restarts, deletion, cost }: Stage): object {
-  const [created, changed] = [ago(Math.max(...ages)), ago(Math.min(...ages))];
+  const created = ago(Math.max(...ages));
+  const changed = ago(Math.min(...ages));
   const metadata = { creationTimestamp: created, ...cost, ...(node !== "" && deletion) };
   if (node === "") return { metadata, status: { phase: "Pending" } };
   const ready = isReady && phase === "Running";

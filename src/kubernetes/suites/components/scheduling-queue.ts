@@ -242,7 +242,8 @@ function refOf({ apiVersion, kind, metadata }: KubeObject): ObjectRef {
 
 /** Applies each edit to another object, so that it can rely on the first state of that object. */
 function inputsOf(all: readonly ManifestSpec[], edits: readonly (readonly [number, Edit, number])[]): Inputs {
-  const [changed, missing] = [new Set<ManifestSpec>(), new Set<ManifestSpec>()];
+  const changed = new Set<ManifestSpec>();
+  const missing = new Set<ManifestSpec>();
   const actions = edits.flatMap(([atMs, { appliesTo, action, creates }, position]) => {
     const candidates = all.filter((one) => !changed.has(one) && appliesTo(asKubeObject(one)));
     const object = candidates[position % candidates.length];

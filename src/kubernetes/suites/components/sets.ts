@@ -387,7 +387,8 @@ const daemonSetObjects = fc
             status: { phase: "Failed", conditions: null },
           });
         const [any, number] = states[i]!;
-        const [isSurge, hasSurge] = [isSteady && i >= count, isSteady && i + count < pods.length];
+        const isSurge = isSteady && i >= count;
+        const hasSurge = isSteady && i + count < pods.length;
         const labels = { [keys.REVISION_HASH_LABEL]: revisionAt(letters, isSurge ? 0 : hasSurge ? 1 : any) };
         const node = `node-${isSteady || number === 0 ? (i % present.length) + 1 : number}`;
         if (node === "node-7")

@@ -12,7 +12,9 @@ import type { Action } from "../shared/features/lifecycle/actions.ts";
 import { overlay } from "../shared/overlay.ts";
 import { conditions, foreignSliceManifest, PORTS, placeOf, slicePorts } from "./manual-slices.ts";
 
-const [CLUSTER_IP, EXTERNAL_IP, BALANCER_IP] = ["10.96.0.10", "198.51.100.1", "198.51.100.2"];
+const CLUSTER_IP = "10.96.0.10";
+const EXTERNAL_IP = "198.51.100.1";
+const BALANCER_IP = "198.51.100.2";
 
 const nodePortOf = (port: number) => 30_000 + port;
 const NODE_PORTS = PORTS.map((port) => ({ ...port, nodePort: nodePortOf(port.port) }));

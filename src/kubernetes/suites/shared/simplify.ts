@@ -169,7 +169,8 @@ function* defaultConfigs(scenario: ClusterScenario): Iterable<ClusterScenario> {
     if (deepEqual(next, config)) return [];
     return [{ ...scenario, system: { ...system, config: next }, phases: { ...phases, settleMs } }];
   };
-  const [real, short] = [settingsWith({}), settingsWith(SHORT_TIMINGS.config)];
+  const real = settingsWith({});
+  const short = settingsWith(SHORT_TIMINGS.config);
   // Shrink towards the nearer of the real and the short settings, so that no shrinking step undoes another.
   const isShort = differences(config, short) < differences(config, real);
   // With real timings, a cluster needs longer to settle.

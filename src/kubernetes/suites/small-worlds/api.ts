@@ -88,7 +88,9 @@ export function write(store: Store, given: KubeObject, isDeleted = false): Writt
 /** The users of requests. The API validates the writes of components more strictly than those of a scenario's user. */
 export const [ADMIN, MANAGER_USER] = ["admin", "system:kube-controller-manager"];
 
-const [SERVER, STORE, CLIENT] = ["api", "store", "client"];
+const SERVER = "api";
+const STORE = "store";
+const CLIENT = "client";
 
 /** Passes objects between the server and the store by number, which saves writing and reading their JSON. */
 class Codec {

@@ -5,7 +5,8 @@
 import type { ResourceName } from "../../../../models/machinery/api.ts";
 
 /** All versions lie in a range that no other number of a state reaches, so that they can be found in any field. */
-const [VERSION_MIN, VERSION_END] = [9e14, 9.001e14];
+const VERSION_MIN = 9e14;
+const VERSION_END = 9.001e14;
 const VERSION_DIGITS = String(VERSION_MIN).length;
 const VERSIONS_PER_RESOURCE = 1e6;
 

@@ -10,10 +10,14 @@ import { laggingIn, nameOf, SUBJECT } from "./turn.ts";
 import type { UserRequest, WorldSpec, WorldState } from "./types.ts";
 import { CLOCK_BACK_US, type Move, type World } from "./world.ts";
 
-const [API, MANAGER, SCHEDULER] = ["api-1", "controller-manager-1", "scheduler-1"];
+const API = "api-1";
+const MANAGER = "controller-manager-1";
+const SCHEDULER = "scheduler-1";
 
 /** The time at which the cluster is up, the time between two requests of the user, and that for the setup to settle. */
-const [START_MS, REQUEST_MS, SETUP_MS] = [8000, 20, 20_000];
+const START_MS = 8000;
+const REQUEST_MS = 20;
+const SETUP_MS = 20_000;
 
 /** The timeout of requests on a path on which one of them times out. */
 const SHORT_TIMEOUT_MS = 5000;
@@ -21,7 +25,8 @@ const SHORT_TIMEOUT_MS = 5000;
 const STEP_MS = 100;
 
 /** How long a new manager needs to become the leader, and informers need to notice that the API server has restarted. */
-const [ELECTION_MS, RECONNECTION_MS] = [20_000, 3000];
+const ELECTION_MS = 20_000;
+const RECONNECTION_MS = 3000;
 
 /** How long the cluster needs for some kinds of step, beyond {@link STEP_MS}. */
 const DURATIONS_MS: Partial<Record<Move["kind"], number>> = {

@@ -18,7 +18,8 @@ import { type Change, keyValueOf, objectsOf, type Store } from "./api.ts";
 const PATIENCE_US = 60_000_000;
 
 /** The revisions at which monitors see all objects, and the changes of one request. */
-const [ALL_OBJECTS, CHANGES] = [2, 3];
+const ALL_OBJECTS = 2;
+const CHANGES = 3;
 
 export class Judge {
   readonly #safety: readonly ClusterProperty[];

@@ -68,7 +68,11 @@ function start(mode: string, { seed = 1, sharesSteps, config, ...options }: Opti
   world.start();
   const runFor = (us: number) => world.run(world.now + us);
   return {
-    ...{ world, printed, answers, effects, runFor },
+    world,
+    printed,
+    answers,
+    effects,
+    runFor,
     state: (id: ProcessId = "n1") => world.process(id).state,
     blocker: () => firstUnsupportedCallOrStall(world.process("n1").config),
     restart() {
@@ -360,7 +364,9 @@ describe.skipIf(!HAS_GO)("runs of Go programs", () => {
       const { printed, effects } = run(mode, { seed, nodes: 2, env: { FIRST: mode } });
       return JSON.stringify([printed, effects]);
     };
-    const [cold, other, warm] = [trace(1), trace(2), trace(1)];
+    const cold = trace(1);
+    const other = trace(2);
+    const warm = trace(1);
     expect(warm).toBe(cold);
     expect(other).not.toBe(cold);
   });

@@ -178,7 +178,8 @@ test.each<[string, Files]>([
   const root = dirname(main);
   // The first process compiles its modules, and the second finds them ready. Node comes last: it changes real files.
   const config = { program: bundleProgram(main).file, root, env: {} };
-  const [first, second] = [runUntilIdle(config, 1000), runUntilIdle(config, 1000)];
+  const first = runUntilIdle(config, 1000);
+  const second = runUntilIdle(config, 1000);
   const { stdout, stderr } = spawnSync(process.execPath, ["--no-warnings", main], { cwd: root, encoding: "utf8" });
   expect([first.printed, stderr, first.obstacle]).toEqual([stdout.replaceAll(root, "/app"), "", null]);
   expect(second.printed).toBe(first.printed);

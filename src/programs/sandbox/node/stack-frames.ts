@@ -40,7 +40,9 @@ export function captureCallSites(): readonly NodeJS.CallSite[] {
 /** The frames that are in a program's own files and packages: `waitForReady (/app/node.js:4:11)`. */
 export function describeFrames(program: string, root: string, sites: readonly NodeJS.CallSite[]): readonly string[] {
   const frames = sites.flatMap((site) => {
-    const [file, line, column] = [site.getFileName() ?? "", site.getLineNumber() ?? 1, site.getColumnNumber() ?? 1];
+    const file = site.getFileName() ?? "";
+    const line = site.getLineNumber() ?? 1;
+    const column = site.getColumnNumber() ?? 1;
     const place = programOf(program, root).locate(file, line, column);
     const name = site.getFunctionName();
     return place === null ? [] : [name ? `${name} (${place})` : place];
@@ -57,7 +59,9 @@ export function callerLine(program: string, root: string): string | undefined {
   const packageOf = (place: string) => /.*node_modules\/(@[^/]+\/)?[^/]+/.exec(place)?.[0];
   let inner: string | undefined;
   for (const site of captureCallSites()) {
-    const [file, line, column] = [site.getFileName() ?? "", site.getLineNumber() ?? 1, site.getColumnNumber() ?? 1];
+    const file = site.getFileName() ?? "";
+    const line = site.getLineNumber() ?? 1;
+    const column = site.getColumnNumber() ?? 1;
     const place = programOf(program, root)
       .locate(file, line, column)
       ?.replace(/^\/app\/|:\d+$/g, "");

@@ -69,7 +69,8 @@ export class Connection {
   noteListening(sql: string): void {
     if (!/listen|discard/i.test(sql)) return;
     for (const { tokens } of splitStatements(sql)) {
-      const [verb, object] = [keywordOf(tokens[0]), keywordOf(tokens[1])];
+      const verb = keywordOf(tokens[0]);
+      const object = keywordOf(tokens[1]);
       if (verb === "discard" ? object === "all" : verb === "unlisten" && object === "*")
         this.#changes.push({ listens: false, channel: null });
       else if (verb === "listen" || verb === "unlisten")

@@ -312,7 +312,8 @@ class EmbeddedServer {
 
   /** Runs the probe after the session has become idle. It could not run earlier, even if there were several commits. */
   #probeIdleSession(): void {
-    const [verbs, texts] = [this.#verbs.splice(0), this.#texts.splice(0)];
+    const verbs = this.#verbs.splice(0);
+    const texts = this.#texts.splice(0);
     // A commit does not write the log at once if its tables are unlogged, or if `synchronous_commit` is off.
     this.#hasChanged ||= verbs.some((verb) => /^(insert|update|delete|merge|truncate|call|do)$/.test(verb));
     this.#runProbe(innerCommitsOf(verbs, texts.length === 0 ? null : texts.join(";")));

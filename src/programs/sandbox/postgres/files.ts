@@ -216,7 +216,8 @@ export class DataFiles {
     const segments = new Map<string, Uint8Array>();
     for (let at = 0; at + HEADER <= log.length; ) {
       const name = new TextDecoder().decode(log.subarray(at, at + 24));
-      const [position, length] = [view.getUint32(at + 24), view.getUint32(at + 28)];
+      const position = view.getUint32(at + 24);
+      const length = view.getUint32(at + 28);
       const bytes = log.subarray(at + HEADER, at + HEADER + length);
       if (!SEGMENT.test(name) || bytes.length < length) break;
       if (!segments.has(name)) segments.set(name, this.#segment(name));

@@ -55,7 +55,8 @@ export function rewriteSql(sql: string, isNative = true, statements = splitState
 }
 
 function rewrite(scope: Scope, statements: readonly Statement[]): string {
-  let [text, copied] = ["", 0];
+  let text = "";
+  let copied = 0;
   for (const { tokens } of statements)
     for (const [i, { start, end }] of tokens.entries()) {
       if (scope.isNative) findGap(scope, tokens, i);
@@ -70,7 +71,8 @@ function rewrite(scope: Scope, statements: readonly Statement[]): string {
 function replacementOf(scope: Scope, tokens: readonly Token[], i: number): string | null {
   const { kind, value } = tokens[i]!;
   if (kind === "symbol") return null;
-  const [first, before] = [keywordOf(tokens[0]), keywordOf(tokens[i - 1])];
+  const first = keywordOf(tokens[0]);
+  const before = keywordOf(tokens[i - 1]);
   if (kind === "string") {
     if (isTimeoutName(value) && before === "(" && namesSetting(scope, keywordOf(tokens[i - 2])))
       return `'${TIMEOUT_PREFIX}${value}'`;

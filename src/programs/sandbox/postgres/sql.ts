@@ -103,7 +103,8 @@ export function keywordOf(token: Token | undefined): string {
 export function splitStatements(sql: string): readonly Statement[] {
   const statements: Statement[] = [];
   let tokens: Token[] = [];
-  let [brackets, blocks] = [0, 0];
+  let brackets = 0;
+  let blocks = 0;
   const finish = () => {
     if (tokens.length > 0) statements.push({ tokens, start: tokens[0]!.start, end: tokens.at(-1)!.end });
     tokens = [];

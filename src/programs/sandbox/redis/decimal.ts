@@ -22,13 +22,15 @@ function rounded([numerator, denominator]: Fraction): Fraction {
 function parse(text: string): Fraction {
   if (Number(text) === 0) return [0n, 1n];
   const [, whole, decimals = "", exponent = "0"] = /^([-+]?\d*)(?:\.(\d*))?(?:e(.*))?$/i.exec(text)!;
-  const [digits, power] = [BigInt(whole + decimals), BigInt(exponent) - BigInt(decimals.length)];
+  const digits = BigInt(whole + decimals);
+  const power = BigInt(exponent) - BigInt(decimals.length);
   return rounded(power < 0n ? [digits, 10n ** -power] : [digits * 10n ** power, 1n]);
 }
 
 /** Adds two finite decimal numbers, and formats the sum as Redis does: with 17 decimals, and trailing zeros removed. */
 export function addDecimals(first: string, second: string): string {
-  const [[a, b], [c, d]] = [parse(first), parse(second)];
+  const [a, b] = parse(first);
+  const [c, d] = parse(second);
   const [numerator, denominator] = rounded([a * d + c * b, b * d]);
   const units = divideRounding((numerator < 0n ? -numerator : numerator) * 10n ** BigInt(DECIMALS), denominator);
   const digits = String(units).padStart(DECIMALS + 1, "0");

@@ -72,7 +72,8 @@ function replyOf(value: LuaValue): Reply {
   if (typeof value === "string") return value;
   if (typeof value === "number") return castToInteger(value);
   if (!(value instanceof Map)) return value === true ? 1 : null;
-  const [error, status] = [value.get("err"), value.get("ok")];
+  const error = value.get("err");
+  const status = value.get("ok");
   if (typeof error === "string") return new ErrorReply(error);
   if (typeof status === "string") return new Status(status.replace(/[\r\n]/g, " "));
   for (const type of ["double", "big_number", "verbatim_string", "map", "set"])
@@ -111,14 +112,18 @@ const PRELUDE_ARGUMENTS: readonly LuaFunction[] = [
   }),
   returning((state) => [translateSource(stringAt(state, 1))]),
   returning((state) => {
-    const [text, { addresses }] = [stringAt(state, 1), running];
+    const text = stringAt(state, 1);
+    const { addresses } = running;
     const place = addresses.indexOf(text) + 1 || addresses.push(text);
     return [text.replace(/0x.*/, `0x${place.toString(16).padStart(8, "0")}`)];
   }),
 ];
 
 // The stack indexes of four values that stay at the bottom of the Lua stack.
-const [ENVIRONMENT, GLOBALS, COMPILED, ON_ERROR] = [1, 2, 3, 4];
+const ENVIRONMENT = 1;
+const GLOBALS = 2;
+const COMPILED = 3;
+const ON_ERROR = 4;
 
 function noteLine(state: State): number {
   const frame = new lua.lua_Debug();

@@ -2,14 +2,16 @@
 
 /** The exact value of a finite double without its sign, as a numerator and a denominator. */
 function fractionOf(value: number): readonly [bigint, bigint] {
-  let [whole, exponent] = [Math.abs(value), 0n];
+  let whole = Math.abs(value);
+  let exponent = 0n;
   for (; !Number.isInteger(whole); exponent++) whole *= 2;
   return [BigInt(whole), 1n << exponent];
 }
 
 /** Divides two positive integers and rounds to the nearest integer, with ties going to the even one. */
 export function divideRounding(numerator: bigint, denominator: bigint): bigint {
-  const [quotient, twiceLeft] = [numerator / denominator, (numerator % denominator) * 2n];
+  const quotient = numerator / denominator;
+  const twiceLeft = (numerator % denominator) * 2n;
   return twiceLeft > denominator || (twiceLeft === denominator && quotient % 2n === 1n) ? quotient + 1n : quotient;
 }
 

@@ -20,7 +20,8 @@ test.each([2, 3] as const)("answers as a real Redis does, in version %i of the p
     for (const line of paragraph.split("\n").filter((one) => !one.startsWith("#"))) {
       const words = wordsOf(line);
       const inOrder = (text: string) => (WITHOUT_ORDER.test(words[0]!) ? text.split("\r\n").sort().join() : text);
-      const [own, real] = [ask(words), JSON.parse(answers[at++]!) as string];
+      const own = ask(words);
+      const real = JSON.parse(answers[at++]!) as string;
       if (inOrder(own) !== inOrder(real))
         differences.push(`${line}\n  own  ${JSON.stringify(own)}\n  real ${JSON.stringify(real)}`);
     }

@@ -119,7 +119,10 @@ function evaluating(source: "text" | "sha", isReadOnly: boolean): ServerCommand 
     if (isReadOnly && mayWrite)
       throw new ErrorReply("ERR Can not execute a script with write flag using *_ro command.");
     const script: Script = {
-      ...{ text, sha, keys: given.slice(0, count), args: given.slice(count) },
+      text,
+      sha,
+      keys: given.slice(0, count),
+      args: given.slice(count),
       seed: redis.random() * 2 ** 31,
       reportGap: (name) => redis.surroundings.reportGap?.(name),
     };

@@ -35,7 +35,8 @@ test("a term has one election", () => {
 
 test("logs match up to a shared entry, also where they are compacted", () => {
   expect(violated(follower(1, [write(1, "x")]), follower(1, [write(1, "y")]))).toBe("raft/log-matching");
-  const [one, other] = [follower(3, [noop(1), noop(3)]), follower(3, [noop(2), noop(3)])];
+  const one = follower(3, [noop(1), noop(3)]);
+  const other = follower(3, [noop(2), noop(3)]);
   expect(violated(one, { ...one, log: compactTo(one.log, 1) })).toBeNull();
   expect(violated(one, follower(2, [noop(2)]), { ...other, log: compactTo(other.log, 1) })).toBe("raft/log-matching");
   expect(violated(one, { ...one, log: logAfter(2, 2) })).toBe("raft/log-matching");

@@ -152,7 +152,8 @@ function Lines({ view: { rows, lanes, places }, recording, first, last, width, l
   const y = (index: number) => index * rowHeight + rowHeight / 2 - top;
   const yAt = (us: Micros, event?: number | null) => y(positionAt(rows, us, event));
   const height = Math.max(0, (last - first) * rowHeight);
-  const [fromUs, toUs] = [rows[first]?.atUs ?? 0, rows[last - 1]?.atUs ?? 0];
+  const fromUs = rows[first]?.atUs ?? 0;
+  const toUs = rows[last - 1]?.atUs ?? 0;
   const isMessage = ({ sentUs, who, whom }: Row) => sentUs !== null && place.has(who) && place.has(whom!);
   return (
     <svg class="lines" style={{ top: `${top}px` }} width={width} height={height} aria-hidden="true">

@@ -52,7 +52,8 @@ const BAR = 26;
 function Evidence({ evidence: { partition, calls, ordered, last, stuck } }: { readonly evidence: HistoryEvidence }) {
   const all: readonly Call[] = [...last, ...stuck];
   const ends = all.flatMap(({ line, answeredLine }) => [line, answeredLine ?? line]);
-  const [from, to] = [Math.min(...ends), Math.max(...ends) + 1];
+  const from = Math.min(...ends);
+  const to = Math.max(...ends) + 1;
   const x = (line: number) => NAMES + ((line - from) / (to - from)) * (WIDTH - NAMES);
   const lanes = [...new Set(all.map(({ process }) => process))].sort((a, b) =>
     a.localeCompare(b, "en", { numeric: true }),

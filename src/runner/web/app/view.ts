@@ -62,7 +62,8 @@ export function countRowsUntil(rows: readonly Row[], us: Micros): number {
  */
 export function positionAt(rows: readonly Row[], us: Micros, event: number | null = null): number {
   const count = event === null ? countRowsUntil(rows, us) : countUpTo(rows, event, (row) => row.event);
-  const [before, after] = [rows[count - 1], rows[count]];
+  const before = rows[count - 1];
+  const after = rows[count];
   if (before?.atUs === us) return count - 1;
   if (before === undefined || after === undefined) return count - 0.5;
   return count - 1 + (us - before.atUs) / (after.atUs - before.atUs);

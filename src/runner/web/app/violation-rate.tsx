@@ -188,12 +188,15 @@ function DecidingEvent({ branches, shown: { recording }, onGoTo }: DecidingEvent
   );
 }
 
-const [WIDTH, HEIGHT, EDGE] = [400, 124, 8];
+const WIDTH = 400;
+const HEIGHT = 124;
+const EDGE = 8;
 /**
  * The margins in pixels, to the left of and below the chart of the violation rate, that leave room for the labels of
  * its axes.
  */
-const [LEFT, BELOW] = [44, 34];
+const LEFT = 44;
+const BELOW = 34;
 
 interface ChartProperties {
   readonly branches: readonly BranchTally[];

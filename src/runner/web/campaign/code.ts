@@ -81,7 +81,8 @@ function changeOfFiles(files: readonly FileCoverage[], { before }: CodeContext):
     const { lines, branches } = codeShares(some);
     return missedOf(lines) + missedOf(branches);
   };
-  const [now, earlier] = [missed(files), missed(files.flatMap((file) => before.get(keyOfFile(file)) ?? []))];
+  const now = missed(files);
+  const earlier = missed(files.flatMap((file) => before.get(keyOfFile(file)) ?? []));
   return now > earlier ? "new" : changeOf(now === 0, earlier === 0);
 }
 

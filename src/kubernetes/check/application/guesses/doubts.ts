@@ -33,7 +33,8 @@ type Reading = Pick<Doubt, "key" | "assumed" | "other" | "clause"> & Partial<Pic
 
 /** Returns the doubts on which the figures of the given Services, Ingresses, routes and workloads may depend. */
 export function doubtsAbout(subjects: readonly KubeObject[], application: Application): readonly Doubt[] {
-  const [direct, all] = [scopeOf(subjects, application, "measured"), scopeOf(subjects, application, "named")];
+  const direct = scopeOf(subjects, application, "measured");
+  const all = scopeOf(subjects, application, "named");
   // Only the requests through a Service depend on these guesses, so a workload's own limit has none.
   const served = new Set([...all.providers].flatMap(({ workloads }) => workloads));
   const programs = [...all.programs.values()].filter(({ object }) => served.has(object));

@@ -104,7 +104,8 @@ export function inferPreStop({ container, field, settings }: Configured): Fact<D
   const scripts = settings.filter(({ kind, name }) => kind === "file" && text.split(/[\s/;]/).includes(name));
   const whole = withVariables([text, ...scripts.map(lineOf)].join("\n"), settings);
   const seconds = sleepOf([withoutLoops(whole.replace(/(^|\s)#.*/g, ""))]) / 1e6;
-  const [literal, certainSeconds] = [sleepOf(command) / 1e6, leadingSleepOf(command)];
+  const literal = sleepOf(command) / 1e6;
+  const certainSeconds = leadingSleepOf(command);
   if (literal > 0 && literal === seconds && literal === certainSeconds) return null;
   const source = seconds === 0 ? "no sleep in the hook" : (scripts[0]?.evidence ?? "the text of the hook");
   const evidence = literal > seconds ? "a sleep in the hook may be skipped" : source;

@@ -181,7 +181,8 @@ function activation(compiler: Compiler, inputs: Inputs, hasAuthorizer: boolean) 
 
 function evaluator(scope: Scope, inputs: Inputs): ReturnType<Expressions["evaluator"]> {
   const compiler = compilerOf(scope);
-  const [whole, limited] = [activation(compiler, inputs, true), activation(compiler, inputs, false)];
+  const whole = activation(compiler, inputs, true);
+  const limited = activation(compiler, inputs, false);
   return (expression, role) => {
     const { input, variables } = role === "message" || role === "annotation" ? limited : whole;
     const program = compiler.program(expression, role);

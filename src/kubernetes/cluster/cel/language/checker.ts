@@ -268,7 +268,8 @@ class Checker {
       const given = this.#element(field);
       const wanted = type.field!(name) ?? this.#report(at, `undefined field '${name}'`);
       if (this.#fits(wanted, given)) continue;
-      const [expected, found] = [formatType(wanted), formatType(given)];
+      const expected = formatType(wanted);
+      const found = formatType(given);
       this.#report(at, `expected type of field '${name}' is '${expected}' but provided type is '${found}'`);
     }
     return type;

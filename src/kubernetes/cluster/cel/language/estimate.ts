@@ -126,7 +126,8 @@ class Estimator {
       case "map": {
         const keys = expr.entries.map(({ key }) => this.of(key));
         const values = expr.entries.map(({ value }) => this.of(value));
-        const [key, value] = [union(keys.map(({ size }) => size)), union(values.map(({ size }) => size))];
+        const key = union(keys.map(({ size }) => size));
+        const value = union(values.map(({ size }) => size));
         const cost = MAP_COST + total(keys) + total(values);
         return { cost, size: exactly(keys.length), entries: { container: "map", key, value } };
       }
@@ -175,14 +176,16 @@ class Estimator {
   }
 
   #comprehension(loop: Comprehension): Partial<Known> {
-    const [range, initial] = [this.of(loop.range), this.of(loop.initial)];
+    const range = this.of(loop.range);
+    const initial = this.of(loop.initial);
     const { path, entries, size = UNKNOWN_SIZE } = range;
     const isOverList = (entries?.container ?? this.#checked.typeOf(loop.range).name) === "list";
     const key = { path: [...path, isOverList ? "@indices" : "@keys"], size: entries?.key };
     const value = { path: [...path, isOverList ? "@items" : "@values"], size: entries?.value };
     const variables = isOverList && loop.variables.length === 1 ? [value] : [key, value];
     this.#locals.push([loop.accumulator, initial], ...loop.variables.map((name, i) => [name, variables[i]!] as const));
-    const [condition, step] = [this.of(loop.condition), this.of(loop.step)];
+    const condition = this.of(loop.condition);
+    const step = this.of(loop.step);
     this.#locals.length -= loop.variables.length;
     const result = this.of(loop.result);
     this.#locals.pop();

@@ -198,11 +198,9 @@ class Planner {
           name === "_||_",
         );
       case "_?_:_": {
-        const [condition, then, otherwise] = [
-          this.plan(args[0]!),
-          this.#uncharged(args[1]!),
-          this.#uncharged(args[2]!),
-        ];
+        const condition = this.plan(args[0]!);
+        const then = this.#uncharged(args[1]!);
+        const otherwise = this.#uncharged(args[2]!);
         return (evaluation) => {
           const value = condition(evaluation);
           return typeof value === "boolean" ? (value ? then : otherwise)(evaluation) : fail(NO_OVERLOAD);
@@ -217,12 +215,14 @@ class Planner {
       }
       case "_[_]":
       case "_[?_]": {
-        const [target, key] = [this.#uncharged(args[0]!), this.#uncharged(args[1]!)];
+        const target = this.#uncharged(args[0]!);
+        const key = this.#uncharged(args[1]!);
         return (evaluation) => step(evaluation, target(evaluation), key(evaluation), name === "_[?_]");
       }
       case "or":
       case "orValue": {
-        const [first, second] = [this.plan(args[0]!), this.plan(args[1]!)];
+        const first = this.plan(args[0]!);
+        const second = this.plan(args[1]!);
         return (evaluation) => {
           const value = first(evaluation);
           if (!(value instanceof Optional)) return value;
@@ -266,10 +266,12 @@ class Planner {
   }
 
   #comprehension(loop: Comprehension): Plan {
-    const [range, initial] = [this.plan(loop.range), this.plan(loop.initial)];
+    const range = this.plan(loop.range);
+    const initial = this.plan(loop.initial);
     const depth = this.#locals.length;
     this.#locals.push(loop.accumulator, ...loop.variables);
-    const [condition, next] = [this.plan(loop.condition), this.plan(loop.step)];
+    const condition = this.plan(loop.condition);
+    const next = this.plan(loop.step);
     this.#locals.length = depth + 1;
     const result = this.plan(loop.result);
     this.#locals.length = depth;

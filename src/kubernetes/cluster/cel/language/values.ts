@@ -315,7 +315,8 @@ function sign<T>(one: T, other: T): number {
 }
 
 function order(one: Value, other: Value): number {
-  const [left, right] = [numberOf(one), numberOf(other)];
+  const left = numberOf(one);
+  const right = numberOf(other);
   if (left !== undefined && right !== undefined)
     return typeof left === typeof right ? sign(left, right) : sign(Number(left), Number(right));
   if (typeNameOf(one) !== typeNameOf(other)) return fail(NO_OVERLOAD);
@@ -323,7 +324,8 @@ function order(one: Value, other: Value): number {
   if (one instanceof Duration || one instanceof Timestamp) return sign(one.ns, (other as Duration).ns);
   if (typeof one !== "string" && !(one instanceof Uint8Array)) return fail(NO_OVERLOAD);
   // Texts are ordered by their bytes in UTF-8, which is not the order of JavaScript.
-  const [a, b] = [bytesOf(one), bytesOf(other as string | Uint8Array)];
+  const a = bytesOf(one);
+  const b = bytesOf(other as string | Uint8Array);
   const at = a.findIndex((byte, i) => byte !== b[i]);
   return at < 0 || at >= b.length ? sign(a.length, b.length) : sign(a[at], b[at]);
 }

@@ -47,7 +47,8 @@ const EQUALITY_COSTS: ReadonlyMap<string, number> = new Map([
 const EQUALITY: Cost = {
   ...COMPARING,
   estimate(args) {
-    const [{ type }, other] = [args[0]!, args[1]!];
+    const { type } = args[0]!;
+    const other = args[1]!;
     if (!isSameType(type, other.type)) return COMPARING.estimate(args);
     if (type.name === "kubernetes.URL") return { cost: other.size.max >= 2 ** 64 ? 1 : reading(other.size.max) };
     const cost = EQUALITY_COSTS.get(type.name);

@@ -27,7 +27,8 @@ function parseVersion(written: string, normalizes = false): Opaque<Version> | st
   const match = /^([^.]*)\.([^.]*)\.([^+-]*)(?:-([^+]*))?(?:\+(.*))?$/s.exec(text);
   if (match === null) return "No Major.Minor.Patch elements found";
   const numbers = match.slice(1, 4);
-  const [prerelease, build] = [match[4]?.split(".") ?? [], match[5]?.split(".") ?? []];
+  const prerelease = match[4]?.split(".") ?? [];
+  const build = match[5]?.split(".") ?? [];
   const isNumeric = (part: string) => /^\d+$/.test(part);
   const wrong =
     [...numbers, ...prerelease.filter(isNumeric)].find((part) => !NUMBER.test(part) || BigInt(part) >= 2n ** 64n) ??
@@ -53,7 +54,8 @@ function compareParts(one: Version["prerelease"], other: Version["prerelease"]):
 
 function compareVersions(one: Version, other: Version): number {
   // A release follows its prereleases.
-  const [isFinal, isOtherFinal] = [one.prerelease.length === 0, other.prerelease.length === 0];
+  const isFinal = one.prerelease.length === 0;
+  const isOtherFinal = other.prerelease.length === 0;
   return (
     compareParts(one.numbers, other.numbers) ||
     compare(isFinal, isOtherFinal) ||

@@ -127,7 +127,8 @@ class TypedMap extends JsonMap {
     return this.names.every((name) => {
       if (this.#schemaOf(name) === undefined)
         return other instanceof JsonMap && deepEqual(this.json[name], other.json[name]);
-      const [ours, theirs] = [this.get(this.#keyOf(name)), other.get(this.#keyOf(name))];
+      const ours = this.get(this.#keyOf(name));
+      const theirs = other.get(this.#keyOf(name));
       return ours === undefined || theirs === undefined ? ours === theirs : equals(ours, theirs);
     });
   }

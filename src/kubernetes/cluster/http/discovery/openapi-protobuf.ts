@@ -45,10 +45,23 @@ function named(number: number, entries: number, write: (value: JsonSchema) => st
 
 const schema: (object: JsonSchema) => string = message(
   {
-    ...{ $ref: text(1), format: text(2), title: text(3), description: text(4), default: any(5) },
-    ...{ multipleOf: double(6), maximum: double(7), exclusiveMaximum: integer(8), minimum: double(9) },
-    ...{ exclusiveMinimum: integer(10), maxLength: integer(11), minLength: integer(12), pattern: text(13) },
-    ...{ maxItems: integer(14), minItems: integer(15), maxProperties: integer(17), minProperties: integer(18) },
+    $ref: text(1),
+    format: text(2),
+    title: text(3),
+    description: text(4),
+    default: any(5),
+    multipleOf: double(6),
+    maximum: double(7),
+    exclusiveMaximum: integer(8),
+    minimum: double(9),
+    exclusiveMinimum: integer(10),
+    maxLength: integer(11),
+    minLength: integer(12),
+    pattern: text(13),
+    maxItems: integer(14),
+    minItems: integer(15),
+    maxProperties: integer(17),
+    minProperties: integer(18),
     required: each(text(19)),
     enum: each(any(20)),
     additionalProperties: (value: JsonSchema | boolean) =>

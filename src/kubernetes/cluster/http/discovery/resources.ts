@@ -209,7 +209,8 @@ export function undefinedResource(name: string, { apiVersion, kind, metadata }: 
  * version.CompareKubeAwareVersionStrings).
  */
 export function compareVersions(one: { readonly name: string }, two: { readonly name: string }): number {
-  const [a, b] = [rankOf(one.name), rankOf(two.name)];
+  const a = rankOf(one.name);
+  const b = rankOf(two.name);
   for (let i = 0; i < a.length; i++) if (a[i] !== b[i]) return b[i]! - a[i]!;
   return one.name < two.name ? -1 : 1;
 }

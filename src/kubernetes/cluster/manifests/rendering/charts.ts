@@ -83,7 +83,8 @@ export function copyWithDependencies(chart: string, copy: string, above: readonl
   const path = [...above, realpathSync(chart)];
   for (const { name, version, repository } of dependenciesOf(chart)) {
     if (subchartsIn(copy).some((one) => nameOfChart(one) === name)) continue;
-    const [local, target] = [localFolderOf(chart, repository), join(copy, "charts", name)];
+    const local = localFolderOf(chart, repository);
+    const target = join(copy, "charts", name);
     if (local !== null && !path.includes(realpathSync(local))) {
       copyWithDependencies(local, target, path);
       continue;

@@ -11,7 +11,8 @@ const HEAP_PER_VALUE = 250;
  */
 export function checkManifestSize(name: string, texts: readonly string[]): void {
   const separator = /[,:[{]|[-?]\s/g;
-  let [bytes, values] = [0, 0];
+  let bytes = 0;
+  let values = 0;
   for (const text of texts) {
     bytes += text.length;
     while (separator.test(text)) values++;

@@ -36,7 +36,8 @@ export function kubebuilderConfigAt(name: string | URL): KubebuilderConfig | nul
     isConfig,
   );
   if (config === undefined) return null;
-  const [definitions, samples] = [join(config, "crd"), join(config, "samples")];
+  const definitions = join(config, "crd");
+  const samples = join(config, "samples");
   const rendered = [samples, join(samples, "base")].find(isKustomization);
   return {
     installations: isKustomization(path)

@@ -91,7 +91,9 @@ function* editsBelow(value: Json | undefined, schema: Schema, path: Path, absent
   const fields = isObject(value) ? value : {};
   for (const name of new Set([...Object.keys(fields), ...Object.keys(schema.properties ?? {})])) {
     if (HANDED_ON.test(name)) continue;
-    const [given, inner, at] = [fields[name] ?? undefined, schemaOfField(schema, name) ?? {}, [...path, name]];
+    const given = fields[name] ?? undefined;
+    const inner = schemaOfField(schema, name) ?? {};
+    const at = [...path, name];
     yield* editsOfField(given, inner, at, absent > 0);
     const isOptional = schema.properties?.[name] !== undefined && !schema.required?.includes(name);
     // Do not remove a field that contains a `name`, because it refers to another object.

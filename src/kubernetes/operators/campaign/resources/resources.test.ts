@@ -136,10 +136,8 @@ describe("workloads from samples", () => {
     expect(together([STORE, backup], [])).toMatchObject([
       { steps: [{ kind: "delete", name: "daily" }, { name: "main" }, { objects: [STORE] }, { objects: [backup] }] },
     ]);
-    const [deletions, creations] = [
-      [{ name: "daily" }, { name: "main" }],
-      [{ objects: [STORE] }, { objects: [backup] }],
-    ];
+    const deletions = [{ name: "daily" }, { name: "main" }];
+    const creations = [{ objects: [STORE] }, { objects: [backup] }];
     expect(together([], [STORE, backup])).toMatchObject([{ steps: [...creations, ...deletions, ...creations] }]);
   });
 

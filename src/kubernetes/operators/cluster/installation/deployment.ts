@@ -20,12 +20,14 @@ export const OTHER_OPERATOR_KINDS = ["StatefulSet", "DaemonSet"];
  * @throws Error if there is no Deployment of that name, or several match
  */
 export function findDeployment(objects: readonly KubeObject[], wanted?: string): Deployment | null {
-  const [deployments, others] = [ofKinds(objects), ofKinds(objects, OTHER_OPERATOR_KINDS)];
+  const deployments = ofKinds(objects);
+  const others = ofKinds(objects, OTHER_OPERATOR_KINDS);
   const matching = (some: readonly Deployment[]) =>
     wanted === undefined
       ? candidatesAmong(some, objects)
       : some.filter((one) => wanted === one.metadata.name || wanted === keyOf(one));
-  const [found, instead] = [matching(deployments), matching(others)];
+  const found = matching(deployments);
+  const instead = matching(others);
   if (wanted !== undefined && found.length === 0 && instead.length === 1) return instead[0]!;
   if (found.length === 1 || (found.length === 0 && wanted === undefined)) return found[0] ?? null;
   const named = found.filter(({ metadata }) => /(^|-)(controller|operator|manager)$/.test(metadata.name));

@@ -21,7 +21,8 @@ export interface Command {
   run(stdin: string, line: Line): Partial<Record<Channel, string>>;
 }
 
-const [V4, V5] = ["v4.channel.k8s.io", "v5.channel.k8s.io"];
+const V4 = "v4.channel.k8s.io";
+const V5 = "v5.channel.k8s.io";
 
 /**
  * Upgrades a connection to the protocol that its request asks for, WebSocket or SPDY. Returns null if the request asks
@@ -89,7 +90,9 @@ function finishWebSocket(command: Command, stdin: string, line: Line): Stream {
  */
 const SPDY_ORDER: readonly Channel[] = ["error", "stdin", "stdout", "stderr", "resize"];
 /** The first 32-bit word of each kind of control frame in SPDY 3. In a data frame, that word is the stream id. */
-const [SYN_STREAM, SYN_REPLY, PING] = [0x8003_0001, 0x8003_0002, 0x8003_0006];
+const SYN_STREAM = 0x8003_0001;
+const SYN_REPLY = 0x8003_0002;
+const PING = 0x8003_0006;
 const FIN = 1;
 const ZLIB_HEADER = "\x78\x01";
 /** An empty SPDY header list, encoded as a stored deflate block, followed by the empty block that flushes it. */
@@ -112,7 +115,9 @@ function spdy(command: Command, before: { text: string; ids: readonly number[]; 
     let text = before.text + bytes;
     let isWaiting = channels.includes("stdin");
     while (text.length >= 8 && text.length >= 8 + (wordAt(text, 4) & DATA_BYTES_MAX)) {
-      const [first, flags, end] = [wordAt(text, 0), text.charCodeAt(4), 8 + (wordAt(text, 4) & DATA_BYTES_MAX)];
+      const first = wordAt(text, 0);
+      const flags = text.charCodeAt(4);
+      const end = 8 + (wordAt(text, 4) & DATA_BYTES_MAX);
       const payload = text.slice(8, end);
       text = text.slice(end);
       if (first === PING) line.write(spdyFrame(PING, 0, payload));

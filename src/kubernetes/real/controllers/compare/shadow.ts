@@ -174,7 +174,8 @@ export class Shadow implements ControllerTurn {
       !others.some(
         (one) => kindOf(one.request) === kindOf(write.request) && differencesOf(one.fields, write.fields).length === 0,
       );
-    const [real, model] = [ofReal.filter(missingIn(ofModel)), ofModel.filter(missingIn(ofReal))];
+    const real = ofReal.filter(missingIn(ofModel));
+    const model = ofModel.filter(missingIn(ofReal));
     if (real.length + model.length === 0) return { kind: "same" };
     // After a failure, a model sends no further request of a batch that the real controller has already sent whole.
     const failed = calls.filter(({ response = null }) => !isSuccess(response) && !isNotFound(response));

@@ -135,7 +135,8 @@ export function parseApiServerFlags(args: readonly string[], warn: (line: string
   if (flags.value("allow-privileged") === undefined)
     warn("--allow-privileged is missing, but seatrial always allows privileged containers");
   const tlsFile = (flag: string, name: string) => {
-    const [file, folder] = [flags.value(flag), flags.value("cert-dir")];
+    const file = flags.value(flag);
+    const folder = flags.value("cert-dir");
     if (file) return { flag, file };
     if (!folder) throw new UsageError(`--cert-dir or --${flag} is required`);
     return { flag: "cert-dir", file: join(folder, name) };
@@ -156,7 +157,8 @@ export function parseApiServerFlags(args: readonly string[], warn: (line: string
 }
 
 function disabledPlugins(flags: Flags): readonly string[] {
-  const [enabled, disabled] = [flags.list("enable-admission-plugins"), flags.list("disable-admission-plugins")];
+  const enabled = flags.list("enable-admission-plugins");
+  const disabled = flags.list("disable-admission-plugins");
   const both = enabled.filter((name) => disabled.includes(name));
   if (both.length > 0)
     throw new UsageError(`--enable-admission-plugins and --disable-admission-plugins both name ${both.join(", ")}`);

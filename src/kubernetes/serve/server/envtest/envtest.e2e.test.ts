@@ -103,8 +103,10 @@ test("the programs start as envtest starts them, know users by their certificate
   const etcd = start("etcd", [`--listen-client-urls=${etcdUrl}`, `--data-dir=${folder("k8s_test_framework_1")}`]);
   await vi.waitFor(async () => expect((await fetch(`${etcdUrl}/health`)).status).toBe(200), WAIT);
 
-  const [certs, port] = [folder("certs"), await freePort()];
-  const [{ ca, cert, key }, authority] = [await createTlsIdentity(), await certify("envtest", [])];
+  const certs = folder("certs");
+  const port = await freePort();
+  const { ca, cert, key } = await createTlsIdentity();
+  const authority = await certify("envtest", []);
   const files = { "apiserver.crt": cert, "apiserver.key": key, "client-cert-auth-ca.crt": authority.pem.cert };
   for (const [name, pem] of Object.entries(files)) writeFileSync(join(certs, name), pem);
   const server = start("kube-apiserver", [
@@ -214,14 +216,17 @@ test("flags are honoured, or accepted if they change nothing", () => {
 });
 
 test("etcd says that it has no data", async () => {
-  const [url, warn] = [`http://127.0.0.1:${await freePort()}`, vi.fn()];
+  const url = `http://127.0.0.1:${await freePort()}`;
+  const warn = vi.fn();
   const stop = await startEtcd([`--listen-client-urls=${url}`, `--data-dir=${folder("data")}`], warn);
   expect((await fetch(`${url}/v3/kv/range`).finally(stop)).status).toBe(501);
   expect(warn.mock.calls.join()).toMatch(/keeps nothing there.*has no data/);
 });
 
 test("other programs in a named folder stay, and kubectl runs the user's own", async () => {
-  const [own, real, linked] = [folder("own"), folder("real"), folder("linked")];
+  const own = folder("own");
+  const real = folder("real");
+  const linked = folder("linked");
   const script = '#!/bin/sh\necho "own $1"\n';
   for (const file of [join(own, "kubectl"), join(real, "etcd")]) writeFileSync(file, script, { mode: 0o755 });
   symlinkSync(join(real, "etcd"), join(linked, "etcd"));

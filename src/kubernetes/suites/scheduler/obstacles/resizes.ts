@@ -12,7 +12,8 @@ import { bareNode } from "../bare-nodes.ts";
 import { type Obstacle, type ObstacleTable, occupant, occupantOf, onOwnNode } from "./obstacle.ts";
 
 /** CPU requests for the resize tests: `ALL` fills the whole node, and `HALF` leaves room for the waiting pod. */
-const [ALL, HALF] = ["1", "500m"];
+const ALL = "1";
+const HALF = "500m";
 
 function reported(name: string, status: ManifestSpec): ClusterOperation {
   const ref = objectRef("pods", "default", occupantOf(name));

@@ -13,10 +13,8 @@ const metadata = { name: "mirrored", namespace: "default" };
 const ENDPOINTS = objectRef("endpoints", "default", "mirrored");
 const SLICE = objectRef("endpointslices", "default", "mirrored-*");
 
-const [WEB, DNS] = [
-  { name: "web", port: 80 },
-  { name: "dns", port: 53, protocol: "UDP" },
-];
+const WEB = { name: "web", port: 80 };
+const DNS = { name: "dns", port: 53, protocol: "UDP" };
 const SERVICE = { apiVersion: "v1", kind: "Service", metadata, spec: { ports: [WEB, DNS] } };
 
 const ADDRESSES = [

@@ -25,7 +25,8 @@ import {
 } from "./objects.ts";
 
 const configMap = (name: string, metadata: object = {}) => manifest("v1", "ConfigMap", name, {}, metadata);
-const [owner, other] = [configMap("owner"), configMap("other")];
+const owner = configMap("owner");
+const other = configMap("other");
 const blocking = (target: Manifest) => ({ ownerReferences: [ownedBy(target, { blockOwnerDeletion: true })] });
 const dependent = manifest("v1", "Secret", "dependent", {}, blocking(owner));
 const priority = (name: string, value: number, metadata: object = {}) =>

@@ -186,7 +186,8 @@ describe.skipIf(!HAS_GO)("a Go package", () => {
     )!;
     const { PATH } = process.env;
     vi.stubEnv("PATH", "");
-    const [simulation, reports] = [join(project, "simulation.mjs"), join(project, "reports")];
+    const simulation = join(project, "simulation.mjs");
+    const reports = join(project, "reports");
     const options = ["--runs", "2", "--seed", "1", "--workers", "1", "--no-shrink", "--coverage", "--verbose"];
     const ran = await seatrial(["run", simulation, "--reports", reports, ...options]);
     vi.stubEnv("PATH", PATH);

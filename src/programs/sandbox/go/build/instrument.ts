@@ -187,7 +187,8 @@ function positionsOf(source: string, blocks: readonly Block[]): Pick<CountedFile
   const lines = new Map<number, number>();
   for (const [block, [startLine, startColumn, endLine, endColumn]] of ordered)
     for (let line = startLine; line <= endLine; line++) {
-      const [from, to] = [line === startLine ? startColumn - 1 : 0, line === endLine ? endColumn - 1 : undefined];
+      const from = line === startLine ? startColumn - 1 : 0;
+      const to = line === endLine ? endColumn - 1 : undefined;
       if (!lines.has(line) && /[^\s{}()]/.test(texts[line - 1]?.slice(from, to) ?? "")) lines.set(line, block);
     }
   const lineAt = (offset: number) => source.slice(0, offset).split("\n").length;

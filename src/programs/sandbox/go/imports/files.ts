@@ -14,7 +14,11 @@ const ROOT_FD = 3;
 const FOLLOWS_LINK = 1;
 const NONBLOCK = 4;
 /** The flags of `flock` and `mmap`, with their Linux values. The overlay uses the same values. */
-const [LOCK_SH, LOCK_EX, LOCK_NB, PROT_WRITE, MAP_SHARED] = [1, 2, 4, 2, 1];
+const LOCK_SH = 1;
+const LOCK_EX = 2;
+const LOCK_NB = 4;
+const PROT_WRITE = 2;
+const MAP_SHARED = 1;
 /** The overlay's flag for a mapping of which only the beginning has memory. */
 const MAP_PARTIAL = 1 << 30;
 /** The `st_mode` of pipes, devices and sockets. */
@@ -130,7 +134,8 @@ export function fileCalls(kernel: Kernel): Calls {
       pending.goroutine = goroutine;
     },
     fd_fdstat_get(memory, fd: number, to: number) {
-      const [status, { type, isReady }] = [Buffer.alloc(24), descriptors.get(fd)];
+      const status = Buffer.alloc(24);
+      const { type, isReady } = descriptors.get(fd);
       status[0] = type;
       // Go waits in its poller only for descriptors that say so. Any other would give the program EAGAIN.
       status[2] = isReady === undefined ? 0 : NONBLOCK;
@@ -218,7 +223,8 @@ export function fileCalls(kernel: Kernel): Calls {
       return how & LOCK_NB ? ERRNO.EAGAIN : kernel.unsupported("waiting for flock");
     },
     map(memory, fd: number, from: bigint, to: number, length: number, protection: number, flags: number) {
-      const [file, offset] = [descriptors.getAs(fd, OpenFile, "ENODEV"), Number(from)];
+      const file = descriptors.getAs(fd, OpenFile, "ENODEV");
+      const offset = Number(from);
       const isShared = (flags & MAP_SHARED) !== 0;
       const writes = isShared && (protection & PROT_WRITE) !== 0;
       if (!file.options.reads || (writes && !file.options.writes)) fail("EACCES");
@@ -255,10 +261,16 @@ function openOptions(lookup: number, how: number, rights: bigint, flags: number)
   const has = (bits: number, bit: number) => (bits & (1 << bit)) !== 0;
   const mustBeDirectory = has(how, 1);
   return {
-    ...{ creates: has(how, 0), mustBeDirectory, isExclusive: has(how, 2), truncates: has(how, 3) },
-    ...{ reads: mustBeDirectory || has(Number(rights), 1), writes: has(Number(rights), 6) },
-    ...{ appends: has(flags, 0), followsLink: Boolean(lookup & FOLLOWS_LINK) },
-    ...{ syncs: has(flags, 1), syncsMetadata: has(flags, 4) },
+    creates: has(how, 0),
+    mustBeDirectory,
+    isExclusive: has(how, 2),
+    truncates: has(how, 3),
+    reads: mustBeDirectory || has(Number(rights), 1),
+    writes: has(Number(rights), 6),
+    appends: has(flags, 0),
+    followsLink: Boolean(lookup & FOLLOWS_LINK),
+    syncs: has(flags, 1),
+    syncsMetadata: has(flags, 4),
   };
 }
 

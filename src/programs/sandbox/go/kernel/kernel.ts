@@ -149,7 +149,10 @@ export class Kernel {
           const [caller] = this.clock.isLive ? culpritsOf(host.frames()) : [];
           return caller && `${caller.file}:${caller.line}`;
         }),
-        ...{ errors: { UVException: SystemError }, clock: this.clock, random, after },
+        errors: { UVException: SystemError },
+        clock: this.clock,
+        random,
+        after,
         variations: this.variations,
         record: (record, sync = false) => void this.#effects.push({ kind: "persist", record, sync }),
         sync: (record, then) => this.#sync(record, then),
@@ -163,7 +166,8 @@ export class Kernel {
 
     const { stdout, stderr } = this.output;
     const source = (read: (length: number) => Buffer) => createDevice(read, () => {});
-    const [empty, entropy] = [source(() => NO_BYTES), source((length) => this.entropy(length))];
+    const empty = source(() => NO_BYTES);
+    const entropy = source((length) => this.entropy(length));
     const zero = source((length) => Buffer.alloc(length));
     const noInput = source(() => {
       this.endOfInputUs = this.clock.now;

@@ -53,7 +53,8 @@ export class Mappings {
   /** Notes that a range of a file has changed. */
   invalidate(file: FileHandle, from: number, to: number): void {
     for (const mapping of this.#all) {
-      const [start, end] = [Math.max(from - mapping.offset, 0), Math.min(to - mapping.offset, mapping.length)];
+      const start = Math.max(from - mapping.offset, 0);
+      const end = Math.min(to - mapping.offset, mapping.length);
       if (mapping.isShared && start < end && mapping.file.inode() === file.inode())
         this.#outdated.push({ mapping, start, end });
     }
@@ -94,7 +95,8 @@ function changedPages(memory: Memory, mapping: Mapping) {
   if (copy.equals(content)) return [];
   const pages = [];
   for (let at = 0; at < content.length; at += PAGE_BYTES) {
-    const [before, after] = [content.subarray(at, at + PAGE_BYTES), copy.subarray(at, at + PAGE_BYTES)];
+    const before = content.subarray(at, at + PAGE_BYTES);
+    const after = copy.subarray(at, at + PAGE_BYTES);
     if (!before.equals(after))
       pages.push({ file: mapping.file, at: mapping.offset + at, before: Buffer.from(before), after });
   }

@@ -65,7 +65,8 @@ const SYSTEM: readonly Hook[] = [
   atStart("os/executable_wasm.go", "executable", "return simExecutable(), nil"),
 ];
 
-const [FILE_CALLS, RELATIVE_CALLS] = ["syscall/fs_wasip1.go", "internal/syscall/unix/at_wasip1.go"];
+const FILE_CALLS = "syscall/fs_wasip1.go";
+const RELATIVE_CALLS = "internal/syscall/unix/at_wasip1.go";
 
 /** WASI has no permissions. Its calls that create files get a mode as their last argument, and the host fills `Stat_t`. */
 const FILES: readonly Hook[] = [

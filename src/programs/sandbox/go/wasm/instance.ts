@@ -156,7 +156,8 @@ export class Instance implements Caller {
 
   /** @param earlier a state with which the result shares memory */
   save(earlier?: Paused): Paused {
-    const [{ sp, g }, layout] = [this.#exports, this.#layout];
+    const { sp, g } = this.#exports;
+    const layout = this.#layout;
     return {
       memory: this.memory.copyFrom(layout?.writableStart ?? 0, earlier?.memory),
       sp: sp.value,
@@ -178,7 +179,8 @@ export class Instance implements Caller {
    * @param pc the program counter that was passed to `tick`. Omit it if the program has just called the host
    */
   frames(pc?: number): readonly GoFrame[] {
-    const [sp, g] = [this.#exports.sp.value, Number(this.#exports.g.value)];
+    const sp = this.#exports.sp.value;
+    const g = Number(this.#exports.g.value);
     const start = pc === undefined ? [Number(this.memory.bytes(sp, 8).readBigUInt64LE()), sp + 8] : [pc, sp];
     this.#frames = [];
     this.#callAside(this.#exports.listFrames, [...start, g, FRAMES_MAX, pc === undefined ? 1 : 0]);

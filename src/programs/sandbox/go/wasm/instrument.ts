@@ -33,7 +33,8 @@ const POLLING =
   /^(sync_atomic\.(Load|Swap|CompareAndSwap)|time\.(now|runtimeNow|runtimeNano)$|runtime\.(select(go|nb)|chan(send1|recv[12]|len)$|gosched_m$))/;
 
 const { call, memorySize, localGet, globalGet, globalSet, i32Const, i32Eqz, i32Add, i32Sub } = OPCODE;
-const [I32, NO_RESULT] = [0x7f, 0x40];
+const I32 = 0x7f;
+const NO_RESULT = 0x40;
 const count = (global: number, operation: number) => [globalGet, global, i32Const, 1, operation, globalSet, global];
 const COUNT_POLL = count(GLOBAL.polls, i32Add);
 const IF_NO_FUEL = [...count(GLOBAL.fuel, i32Sub), globalGet, GLOBAL.fuel, i32Eqz, OPCODE.if, NO_RESULT];
@@ -133,7 +134,8 @@ function instrumentCode(
   };
   for (let index = 0; index < functions; index++) {
     const size = reader.number();
-    const [start, end] = [reader.at, reader.at + size];
+    const start = reader.at;
+    const end = reader.at + size;
     for (let groups = reader.number(); groups > 0; groups--, reader.at++) reader.number();
     let [at, added]: [number, readonly number[]] = [reader.at, []];
     const loop = endOfLoopHeader(code, at);

@@ -72,7 +72,8 @@ export class LinearMemory implements Memory {
   copyFrom(start: number, earlier?: MemoryCopy): MemoryCopy {
     const pages: Buffer[] = [];
     for (let at = start; at < this.#end; at += PAGE_BYTES) {
-      const [page, old] = [this.#all.subarray(at, Math.min(at + PAGE_BYTES, this.#end)), earlier?.pages[pages.length]];
+      const page = this.#all.subarray(at, Math.min(at + PAGE_BYTES, this.#end));
+      const old = earlier?.pages[pages.length];
       pages.push(old?.equals(page) ? old : Buffer.from(page));
     }
     return { start, end: this.#end, pages };

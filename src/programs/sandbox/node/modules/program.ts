@@ -141,7 +141,8 @@ export class Program {
       return { kind: "unsupported", place: "1:0", message: (error as Error).message };
     }
     this.#byPath.set(path, { script: compiled.script });
-    const [isNative, isTyped] = [source.declared === "module", TYPESCRIPT_FILE.test(file)];
+    const isNative = source.declared === "module";
+    const isTyped = TYPESCRIPT_FILE.test(file);
     return {
       kind: "code",
       shape: compiled.shape,

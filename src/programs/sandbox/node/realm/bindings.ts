@@ -217,7 +217,8 @@ export function createBindings(host: Host, runtime: Runtime, later: Later, inThr
        * of its four bytes in the lowest bits.
        */
       mask(source: Uint8Array, output: Uint8Array, offset: number, length: number, key: number) {
-        const [from, to] = [bytesOf(source), bytesOf(output)];
+        const from = bytesOf(source);
+        const to = bytesOf(output);
         for (let i = 0; i < length; i++) to[offset + i] = from[i] ^ (key >>> (8 * (i % 4)));
         return true;
       },

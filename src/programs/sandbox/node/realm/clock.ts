@@ -144,7 +144,9 @@ export function installClock(host: Host) {
     if (stacks.overrides.has(error)) return stacks.overrides.get(error)!(error, sites);
     reportIfGap(error, sites);
     const frames = sites.flatMap((site) => {
-      const [file, line, column] = [site.getFileName() ?? "", site.getLineNumber(), site.getColumnNumber()];
+      const file = site.getFileName() ?? "";
+      const line = site.getLineNumber();
+      const column = site.getColumnNumber();
       const place = host.locateFrame(file, line ?? 0, column ?? 0);
       const shown = `${site.getScriptNameOrSourceURL()}:${line}:${column}`;
       return place === null ? [] : [`\n    at ${String(site).replace(shown, () => place)}`];

@@ -259,7 +259,8 @@ export function createDisk(host: DiskHost, services: DiskServices, gaps: Pick<Ga
   }
   function rename(from: Path, to: Path) {
     const call: Call = ["rename", from, to];
-    const [old, next] = [find(from, call, "entry"), find(to, call, "entry")];
+    const old = find(from, call, "entry");
+    const next = find(to, call, "entry");
     const refuse = (code: string) => fail(code, ...call);
     if (old.parent === null || next.parent === null) refuse("EBUSY");
     const node = old.node ?? refuse("ENOENT");

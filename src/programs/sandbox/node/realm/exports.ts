@@ -64,7 +64,8 @@ function copyItems(items: readonly unknown[], previous: unknown, above: object[]
 
 function copyFields(fields: Members, previous: unknown, above: object[]): unknown {
   const before = (typeof previous === "object" && previous && !Array.isArray(previous) ? previous : {}) as Members;
-  const [keys, keysBefore] = [keysOf(fields), Object.keys(before)];
+  const keys = keysOf(fields);
+  const keysBefore = Object.keys(before);
   let copy: [string, unknown][] | null = keys.length === keysBefore.length ? null : [];
   for (let i = 0; i < keys.length; i++) {
     const key = keys[i]!;

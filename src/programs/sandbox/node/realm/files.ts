@@ -19,7 +19,8 @@ export function createFiles(
 ) {
   const { O_RDONLY, S_IFMT, S_IFDIR, S_IFLNK } = host.constants.fs;
   const DIRECTORY_ENTRY = 2;
-  const [MODE, SIZE] = [1, 8];
+  const MODE = 1;
+  const SIZE = 8;
 
   /** The type bits of a path, or undefined if there is no such file. */
   function typeOf(path: Path, follows = false) {
@@ -36,7 +37,8 @@ export function createFiles(
   }
 
   function checkCopy(from: Path, to: Path, follows: boolean, isRecursive: boolean) {
-    const [source, target] = [typeOf(from, follows) ?? fail("ENOENT", "lstat", from), typeOf(to, follows)];
+    const source = typeOf(from, follows) ?? fail("ENOENT", "lstat", from);
+    const target = typeOf(to, follows);
     const refuse = (code: string, message: string) => {
       throw Object.assign(new Error(message), { code });
     };
@@ -54,7 +56,8 @@ export function createFiles(
   function copyTree(from: Path, to: Path, overwrites: boolean, follows: boolean, refusesExisting: boolean) {
     binding.mkdir(to, 0o777, true);
     for (const name of binding.readdir(from)) {
-      const [source, target] = [`${from}/${name}`, `${to}/${name}`];
+      const source = `${from}/${name}`;
+      const target = `${to}/${name}`;
       const type = typeOf(source, follows);
       if (type === S_IFDIR) copyTree(source, target, overwrites, follows, refusesExisting);
       else if (type === S_IFLNK) unsupported("fs.cp of a symbolic link");

@@ -187,7 +187,11 @@ export function createInodes(host: DiskHost, gaps: Pick<Gaps, "unsupported">) {
   }
 
   return {
-    ...{ inode, childOf, namesIn, contentOf, apply },
+    inode,
+    childOf,
+    namesIn,
+    contentOf,
+    apply,
     nextNode: () => nextNode,
     /** Whether the program has changed any file. */
     hasFiles: () => hasFiles,

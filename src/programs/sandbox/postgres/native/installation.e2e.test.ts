@@ -15,8 +15,10 @@ afterAll(() => {
 test("a start removes only the directories of servers that have been unused for a week", () => {
   const parent = join(top, "parent");
   mkdirSync(parent);
-  const [old, recent] = [createServerDirectory(parent, null), createServerDirectory(parent, null)];
-  const [ofUser, copy] = [join(parent, "seatrial-postgres-backup"), `${old}.copy`];
+  const old = createServerDirectory(parent, null);
+  const recent = createServerDirectory(parent, null);
+  const ofUser = join(parent, "seatrial-postgres-backup");
+  const copy = `${old}.copy`;
   mkdirSync(ofUser);
   cpSync(old, copy, { recursive: true });
   for (const path of [old, recent, ofUser, copy]) {

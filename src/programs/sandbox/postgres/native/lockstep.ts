@@ -111,7 +111,8 @@ export class LockStep implements Surroundings {
       backend.dispose();
       this.#sessions.delete(connection);
     }
-    const [misses, gaps] = [this.#misses.splice(0), this.#gaps.splice(0)];
+    const misses = this.#misses.splice(0);
+    const gaps = this.#gaps.splice(0);
     return { output, dueMs: Number.isFinite(dueMs) ? dueMs : null, probed, misses, gaps };
   }
 

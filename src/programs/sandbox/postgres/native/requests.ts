@@ -101,7 +101,9 @@ export class Inbox {
       ...messages.filter(({ kind }) => kind === "B").map(({ bytes }) => bytes.toString("latin1")),
     ];
     return {
-      ...{ messages, gaps, doubts },
+      messages,
+      gaps,
+      doubts,
       sql: run.map(({ sql }) => sql).join(";"),
       verbs: run.flatMap(({ verbs }) => verbs),
       writes: run.some(({ writes }) => writes),

@@ -81,14 +81,16 @@ const COMMIT_MS_MAX = 5;
  * The shortest and longest real time to wait before checking whether a silent backend is blocked on a lock. These
  * values do not affect the result of a run.
  */
-const [POLL_MS_MIN, POLL_MS_MAX] = [3, 24];
+const POLL_MS_MIN = 3;
+const POLL_MS_MAX = 24;
 
 /**
  * The protocol message kinds that are counted to tell when Postgres has answered all messages of an extended-protocol
  * request. `ANSWERED` has the kinds Parse, Bind, Close, Describe and Execute. Unless it fails, each such message gets
  * exactly one reply whose kind is in `COMPLETIONS`.
  */
-const [ANSWERED, COMPLETIONS] = [new Set("PBCDE"), new Set("123TnCIs")];
+const ANSWERED = new Set("PBCDE");
+const COMPLETIONS = new Set("123TnCIs");
 
 export class Session {
   /** The reason why the session is paused. Null if it is running or has ended. */

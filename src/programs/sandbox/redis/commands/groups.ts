@@ -275,7 +275,8 @@ export const GROUP_COMMANDS: Commands = {
             ]),
         );
       }
-      const [first, last] = [stream.items[0], stream.items.at(-1)];
+      const first = stream.items[0];
+      const last = stream.items.at(-1);
       return new MapReply([
         ["length", stream.items.length],
         ["last-generated-id", textOfId(stream.last)],

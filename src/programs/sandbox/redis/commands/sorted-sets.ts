@@ -43,7 +43,8 @@ function add({ args, store }: CommandCall): Reply {
     throw new ErrorReply("ERR INCR option supports a single increment-element pair");
   const scores = rest.filter((_, i) => i % 2 === 0).map((text) => parseDouble(text));
   const set = store.read(key, "zset") ?? new Map<string, number>();
-  let [added, changed] = [0, 0];
+  let added = 0;
+  let changed = 0;
   let last: number | null = null;
   for (const [i, given] of scores.entries()) {
     const member = rest[i * 2 + 1]!;
@@ -73,7 +74,8 @@ type Test = (member: Member) => boolean;
 
 function byScore(min: string, max: string): Test {
   const message = "ERR min or max is not a float";
-  const [low, high] = [bound(min, message), bound(max, message)];
+  const low = bound(min, message);
+  const high = bound(max, message);
   return ([, score]) =>
     (low.isOpen ? score > low.value : score >= low.value) && (high.isOpen ? score < high.value : score <= high.value);
 }
@@ -90,7 +92,8 @@ function byText(min: string, max: string): Test {
 
 function limited<T>(items: readonly T[], limit: readonly string[] | undefined): readonly T[] {
   if (limit === undefined) return items;
-  const [offset, count] = [parseInteger(limit[0]), parseInteger(limit[1])];
+  const offset = parseInteger(limit[0]);
+  const count = parseInteger(limit[1]);
   if (offset < 0) return [];
   return items.slice(offset, count < 0 ? undefined : offset + count);
 }
@@ -124,7 +127,8 @@ function rangeOf(
   if (given.has("BYLEX") && (given.has("BYSCORE") || given.has("WITHSCORES"))) throw new ErrorReply(SYNTAX_ERROR);
   if (parseInteger(given.get("LIMIT")?.[1] ?? "-1") !== -1 && by === "index")
     throw new ErrorReply("ERR syntax error, LIMIT is only supported in combination with either BYSCORE or BYLEX");
-  const [isReversed, withScores] = [given.has("REV"), given.has("WITHSCORES")];
+  const isReversed = given.has("REV");
+  const withScores = given.has("WITHSCORES");
   return { key, from, to, by, isReversed, limit: given.get("LIMIT"), withScores };
 }
 

@@ -96,7 +96,8 @@ function boundsOf(length: number, start: number, end: number): readonly [number,
 }
 
 function range({ args, store }: CommandCall): string {
-  const [start, end] = [parseInteger(args[1]), parseInteger(args[2])];
+  const start = parseInteger(args[1]);
+  const end = parseInteger(args[2]);
   const text = store.read(args[0]!, "string") ?? "";
   const [from, to] = boundsOf(text.length, start, end);
   return text.slice(from, to + 1);

@@ -17,7 +17,8 @@ const fmod = numeric(2, (a, b) => a! % b!);
 
 function frexp(x: number): number[] {
   if (x === 0 || !Number.isFinite(x)) return [x, 0];
-  let [mantissa, exponent] = [x, 0];
+  let mantissa = x;
+  let exponent = 0;
   for (; Math.abs(mantissa) >= 1; exponent++) mantissa /= 2;
   for (; Math.abs(mantissa) < 0.5; exponent--) mantissa *= 2;
   return [mantissa, exponent];
@@ -35,7 +36,8 @@ function random(...bounds: number[]): number {
   const fraction = (Number(generator >> 17n) % (2 ** 31 - 1)) / (2 ** 31 - 1);
   if (bounds.length === 0) return fraction;
   if (bounds.length > 2) throw new Error("wrong number of arguments");
-  const [low, high] = [bounds.length === 1 ? 1 : bounds[0]! | 0, bounds.at(-1)! | 0];
+  const low = bounds.length === 1 ? 1 : bounds[0]! | 0;
+  const high = bounds.at(-1)! | 0;
   if (low > high) throw new Error(`bad argument #${bounds.length} to 'random' (interval is empty)`);
   return Math.floor(fraction * (high - low + 1)) + low;
 }

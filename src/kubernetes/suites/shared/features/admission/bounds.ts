@@ -11,7 +11,9 @@ import type { ClusterPart } from "../feature.ts";
 import { namespaced } from "./policies.ts";
 
 const NAMESPACE = "bounded";
-const [MIN, MAX, RATIO] = [20, 60, 2];
+const MIN = 20;
+const MAX = 60;
+const RATIO = 2;
 
 /**
  * Generates an amount exactly at or just beyond the minimum or the maximum. The two middle values do the same for the

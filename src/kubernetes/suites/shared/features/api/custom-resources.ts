@@ -43,7 +43,8 @@ export function definitionNames(context: FeatureContext): Arbitrary<ClusterPart>
   return inRounds(context, { objects: holder.map((one) => [one]), change, request, count: 4 });
 }
 
-const [integer, string] = [{ type: "integer" }, { type: "string" }];
+const integer = { type: "integer" };
+const string = { type: "string" };
 const KEYED = { "x-kubernetes-list-type": "map", "x-kubernetes-list-map-keys": ["name"] };
 const slot = (size: object, more: object = {}) => objectWith({ name: string, size }, { required: ["name"], ...more });
 

@@ -30,7 +30,8 @@ const joined = (...changes: readonly object[]): object => changes.flat();
 const changed = (base: object, ...changes: readonly object[]) => changes.flat().reduce(overlay, base);
 
 const PROFILES = [{ type: "RuntimeDefault" }, { type: "Unconfined" }, { type: "Localhost", localhostProfile: "a" }];
-const [WITHOUT_SECCOMP, MAY_ESCALATE] = [ofPod({ seccompProfile: null }), ofMain({ allowPrivilegeEscalation: null })];
+const WITHOUT_SECCOMP = ofPod({ seccompProfile: null });
+const MAY_ESCALATE = ofMain({ allowPrivilegeEscalation: null });
 const KEEPS_CAPABILITIES = ofMain({ capabilities: null });
 const FOR_WINDOWS = joined(inSpec({ os: { name: "windows" } }), WITHOUT_SECCOMP, MAY_ESCALATE, KEEPS_CAPABILITIES);
 

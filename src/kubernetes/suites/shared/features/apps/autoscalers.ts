@@ -177,7 +177,8 @@ function changingLoad(plan: WorkloadPlan, context: FeatureContext) {
  * scaling policies decide each step.
  */
 function limitedRate(plan: WorkloadPlan, context: FeatureContext) {
-  const [high, low] = [loadOf([3000, 2000]), loadOf([1, 1])];
+  const high = loadOf([3000, 2000]);
+  const low = loadOf([1, 1]);
   const [first, second] = plan.replicas > 3 ? [low, high] : [high, low];
   return {
     autoscaler: fc

@@ -155,7 +155,8 @@ export const NODE_FEATURES: FeatureTable = {
       const runtimeDownMs = graceMs / 2;
       const silence = weighted([1, "never"], [1, "early"], [4, "late"]);
       return fc.tuple(fc.integer({ min: 8000, max: 12_000 }), anyIndex(context), silence).map(([atMs, at, when]) => {
-        const [nodeName, kubelet] = [cast.nodes[at]!, cast.kubelets[at]!];
+        const nodeName = cast.nodes[at]!;
+        const kubelet = cast.kubelets[at]!;
         const faults = [outage("kill", { atMs }, cast.runtimes[at]!, (when === "never" ? 1.5 : 3) * graceMs)];
         const restored = { atMs: atMs + runtimeDownMs, on: onSend(kubelet, "apiCall patch pods/status") };
         if (when === "late") faults.push(outage("kill", restored, kubelet, 1.5 * graceMs));

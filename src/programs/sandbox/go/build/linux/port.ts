@@ -114,7 +114,8 @@ export function replaceFailingFunctions(importPath: string, source: string, erro
   const imports = importsIn(source);
   const edits = new Map<number, Edit>();
   for (const { line, message } of errors) {
-    const [from, to] = [offsetOfLine(source, line), offsetOfLine(source, line + 1)];
+    const from = offsetOfLine(source, line);
+    const to = offsetOfLine(source, line + 1);
     const unused = isUnusedImport(message) ? imports.find(({ path }) => message.startsWith(`"${path}"`)) : undefined;
     const outer = functions.find(({ bodyStart, end }) => bodyStart < to && from < end);
     // An `init` always runs, whereas a closure that it only assigns may never be called.
