@@ -1,3 +1,4 @@
+import { hex32 } from "../kernel/hex.ts";
 import type { Application, Index } from "./types.ts";
 
 /** How many commands were applied, and a hash of their text, index and order. */
@@ -17,17 +18,6 @@ export const chain: Application<ChainState> = {
   read: readChain,
 };
 
-// Not frozen: V8 takes three times as long to read a frozen array.
-const HEX: readonly string[] = Array.from({ length: 256 }, (_, byte) => (byte + 256).toString(16).slice(1));
-
-/**
- * Formats a hash as eight hexadecimal digits. A lookup table is used because V8 caches the strings that it converts
- * from numbers, and the garbage collector then has to copy them.
- */
-function hex(hash: number): string {
-  return HEX[hash >>> 24]! + HEX[(hash >>> 16) & 255]! + HEX[(hash >>> 8) & 255]! + HEX[hash & 255]!;
-}
-
 /**
  * Returns the running hash over all applied commands after one more command is applied at `index`. The raft suite
  * compares members by this hash.
@@ -35,7 +25,7 @@ function hex(hash: number): string {
 export function chainHash(hash: number, command: string, index: Index): number {
   let mixed = Math.imul(hash ^ index, 0x9e3779b1);
   for (let i = 0; i < command.length; i++) mixed = Math.imul(mixed ^ command.charCodeAt(i), 0x01000193);
-  // 31 bits: V8 stores such a small integer without an allocation.
+  // The hash has 31 bits, so it is never negative.
   return (mixed ^ (mixed >>> 15)) & 0x7fffffff;
 }
 
@@ -46,9 +36,9 @@ function applyToChain(
   wanted: boolean,
 ): { readonly state: ChainState; readonly result: string } {
   const hash = chainHash(state.hash, command, index);
-  return { state: { count: state.count + 1, hash }, result: wanted ? hex(hash) : "" };
+  return { state: { count: state.count + 1, hash }, result: wanted ? hex32(hash) : "" };
 }
 
 function readChain(state: ChainState): string {
-  return `${state.count}:${hex(state.hash)}`;
+  return `${state.count}:${hex32(state.hash)}`;
 }

@@ -1,3 +1,9 @@
+/**
+ * Raft as a pure state machine. `step` takes a member's state and one input, and returns the next state with the
+ * messages, disk writes and timers that follow from it. This file only dispatches: each rule is a function in the file
+ * of its topic, and quotes the paper. A rule returns the next state, and appends its effects to `effects`.
+ */
+
 import { type Input, NO_EFFECTS, type Step, unreachable } from "../kernel/index.ts";
 import { applyCommitted } from "./apply.ts";
 import { checkQuorum, electionTimeout } from "./election.ts";
@@ -10,7 +16,7 @@ import { handleAppendEntriesReply, handleInstallSnapshotReply, heartbeatTimeout 
 import { becomeFollower } from "./roles.ts";
 import { handleInstallSnapshot, refuseStaleSnapshot, takeSnapshotWhenDue } from "./snapshot.ts";
 import { persistHardState } from "./state.ts";
-import { CANCEL_ELECTION, CHECK_QUORUM_TIMER, ELECTION_TIMER, HEARTBEAT_TIMER, TRANSFER_TIMER } from "./timers.ts";
+import { CHECK_QUORUM_TIMER, ELECTION_TIMER, HEARTBEAT_TIMER, TRANSFER_TIMER } from "./timers.ts";
 import { handleTimeoutNow, requestTransfer, transferTimeout } from "./transfer.ts";
 import type { Application, Effects, MemberId, RaftMessage, RaftRequest, RaftState, RaftTypes } from "./types.ts";
 import { handleRequestPreVote, handleRequestPreVoteReply, handleRequestVote, handleRequestVoteReply } from "./vote.ts";
@@ -21,26 +27,14 @@ export function step<App>(
   state: RaftState<App>,
   input: Input<RaftTypes<App>>,
 ): Step<RaftTypes<App>> {
-  const effects: Effects<App> = emptyEffects();
-  const taken = take(application, state, input, effects);
-  // `settle` goes on until nothing more follows, so nothing follows from a state that has not changed.
-  const next = taken === state ? state : settle(application, state, taken, input.now, effects);
+  const effects: Effects<App> = [];
+  const handled = handleInput(application, state, input, effects);
+  // The previous step has left no work undone, so an unchanged state needs none either.
+  const next = handled === state ? state : settle(application, state, handled, input.now, effects);
   return { state: next, effects: effects.length === 0 ? NO_EFFECTS : effects };
 }
 
-/**
- * An empty list with room for three effects, which is enough for most steps. V8 gives a list that begins as `[]` room
- * for 17, and members then commit 5 % fewer entries a second.
- */
-function emptyEffects<App>(): Effects<App> {
-  const effects: Effects<App> = [CANCEL_ELECTION, CANCEL_ELECTION, CANCEL_ELECTION];
-  effects.pop();
-  effects.pop();
-  effects.pop();
-  return effects;
-}
-
-function take<App>(
+function handleInput<App>(
   application: Application<App>,
   state: RaftState<App>,
   input: Input<RaftTypes<App>>,
@@ -58,6 +52,7 @@ function take<App>(
   }
 }
 
+/** Compares the term of a message with the member's own, before the rule for that kind of message sees it. */
 function receive<App>(
   application: Application<App>,
   state: RaftState<App>,
@@ -66,17 +61,9 @@ function receive<App>(
   now: number,
   effects: Effects<App>,
 ): RaftState<App> {
-  // Nearly all messages are these two kinds. V8 reads a message faster when only one kind gets here.
-  const { kind } = message;
-  if (kind === "appendEntries" && message.term === state.currentTerm)
-    return handleAppendEntries(application, state, from, message, now, effects);
-  if (kind === "appendEntriesReply" && message.term === state.currentTerm)
-    return handleAppendEntriesReply(state, from, message, effects);
-  const { term } = message;
-  if (term === state.currentTerm) return handle(application, state, from, message, now, effects);
-  if (term < state.currentTerm) return refuseStale(application, state, from, message, now, effects);
-  const met = meetHigherTerm(state, from, message, effects);
-  return handle(application, met, from, message, now, effects);
+  if (message.term < state.currentTerm) return refuseStale(application, state, from, message, now, effects);
+  const current = message.term > state.currentTerm ? meetHigherTerm(state, from, message, effects) : state;
+  return handle(application, current, from, message, now, effects);
 }
 
 /**
@@ -102,7 +89,7 @@ export function meetHigherTerm<App>(
 
 /**
  * Raft 5.1: "If a server receives a request with a stale term number, it rejects the request". Stale answers are
- * ignored.
+ * ignored. The rules of voting check the term themselves.
  */
 function refuseStale<App>(
   application: Application<App>,
@@ -208,11 +195,11 @@ function request<App>(
 function settle<App>(
   application: Application<App>,
   before: RaftState<App>,
-  taken: RaftState<App>,
+  handled: RaftState<App>,
   now: number,
   effects: Effects<App>,
 ): RaftState<App> {
-  let state = taken;
+  let state = handled;
   for (;;) {
     if (state.commitIndex > state.lastApplied) state = applyCommitted(application, state, effects);
     if (state.lastApplied > before.lastApplied) state = takeSnapshotWhenDue(state, effects);
