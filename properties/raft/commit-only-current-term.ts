@@ -12,6 +12,7 @@ export const commitOnlyCurrentTerm: RaftProperty = {
   summary: "A leader commits by counting replicas only for entries of its own term.",
   source: 'Raft 5.4.2: "Only log entries from the leader\'s current term are committed by counting replicas"',
   monitor: (context) => ({
+    // The simulator calls `onStep` only for the steps that change this field.
     concerns: { changes: ["commitIndex"] },
     onStep(process, before, after) {
       if (after.commitIndex === before.commitIndex || !commitsAsLeader(before, after)) return;

@@ -23,43 +23,32 @@ export const electionSafety: RaftProperty = {
   summary: "Each term has at most one leader, even across restarts.",
   source: 'Raft fig. 3, Election Safety: "at most one leader can be elected in a given term"',
   monitor(context) {
+    // Each run gets a new monitor. `remembered` lets an exhaustive search carry the map from one state to the next.
     const leaderOf = remembered(context, new Map<Term, Leadership>());
 
-    function lead(process: Member, { currentTerm }: MemberState): void {
-      const known = leaderOf.get(currentTerm);
+    function checkNewLeader({ id: member, incarnation }: Member, { currentTerm: term }: MemberState): void {
+      const known = leaderOf.get(term);
       if (known === undefined) {
-        leaderOf.set(currentTerm, { member: process.id, incarnation: process.incarnation });
+        leaderOf.set(term, { member, incarnation });
         if (leaderOf.size > TERMS_MAX) leaderOf.delete(leaderOf.keys().next().value!);
-      } else if (known.member !== process.id)
-        context.violate(
-          `${known.member} and ${process.id} both lead term ${currentTerm}`,
-          {
-            term: currentTerm,
-            first: known.member,
-            second: process.id,
-          },
-          "two-leaders",
-        );
-      else if (known.incarnation !== process.incarnation)
-        context.violate(
-          `${process.id} leads term ${currentTerm} again after a restart`,
-          {
-            term: currentTerm,
-            member: process.id,
-            incarnations: [known.incarnation, process.incarnation],
-          },
-          "after-restart",
-        );
+      } else if (known.member !== member) {
+        const evidence = { term, first: known.member, second: member };
+        context.violate(`${known.member} and ${member} both lead term ${term}`, evidence, "two-leaders");
+      } else if (known.incarnation !== incarnation) {
+        const evidence = { term, member, incarnations: [known.incarnation, incarnation] };
+        context.violate(`${member} leads term ${term} again after a restart`, evidence, "after-restart");
+      }
     }
 
     return {
+      // The simulator calls `onStep` only for the steps that change one of these fields.
       concerns: { changes: ["role", "currentTerm"] },
       onBoot(process) {
-        if (process.state.role === "leader") lead(process, process.state);
+        if (process.state.role === "leader") checkNewLeader(process, process.state);
       },
       onStep(process, before, after) {
         if (after.role !== "leader") return;
-        if (before.role !== "leader" || before.currentTerm !== after.currentTerm) lead(process, after);
+        if (before.role !== "leader" || before.currentTerm !== after.currentTerm) checkNewLeader(process, after);
       },
     };
   },

@@ -33,6 +33,10 @@ export type EffectCutter<T extends MachineTypes> = (
 /**
  * Delivers events to processes, steps their machines, and performs the resulting effects one by one.
  *
+ * An event passes through {@link perform} and {@link arrive} to `#step`, which calls the machine and shows the step to
+ * the properties. `#effect` then performs each effect. An fsync or a pause *stalls* the process between two effects,
+ * and a crash at that moment loses the remaining ones.
+ *
  * Methods that run for every event contain no closures, because V8 would allocate those on each call, even with tracing
  * off.
  */
@@ -93,6 +97,7 @@ export class Executor<T extends MachineTypes> {
       (event.payload as () => void)();
       return;
     }
+    // A restart discards the timers and the connections of the earlier incarnation.
     if (event.incarnation !== process.incarnation && event.incarnation !== ANY_INCARNATION) return;
     if (event.kind === EVENT.timer) {
       if (!this.#timers.fires(event.payload as Timer<T>)) return;
@@ -122,6 +127,7 @@ export class Executor<T extends MachineTypes> {
     this.#step(process, event);
   }
 
+  /** Makes one step of a machine, shows it to the properties, and begins to perform its effects. */
   #step(process: Process<T>, event: WorldEvent<T>): void {
     const before = process.state;
     const received = event.kind === EVENT.deliver ? this.#countDelivery(event.payload) : null;
@@ -132,6 +138,7 @@ export class Executor<T extends MachineTypes> {
     process.effects = step.effects;
     process.state = step.state;
     if (this.points.any && step.state !== before) this.reachLines(process);
+    // Only programs have `storage`. A machine's effects are always those of its step.
     const effects =
       this.#system.storage === undefined ? step.effects : this.withhold(process, step.effects, before, input);
     this.events++;
@@ -179,6 +186,7 @@ export class Executor<T extends MachineTypes> {
     return effects.toSpliced(count, 0, result as unknown as Effect<T>);
   }
 
+  /** Shows the properties the step that {@link withhold} has kept from them. */
   #showResult(process: Process<T>, { state, input }: StepResult<T>): void {
     const before = process.state;
     process.state = state;
@@ -357,6 +365,7 @@ export class Executor<T extends MachineTypes> {
     this.syncs.wait(process, () => this.network.send(process, process, message));
   }
 
+  /** Writes a record. Returns false if the process has to wait for an fsync, or has stopped because its disk is full. */
   #persist(process: Process<T>, effect: Persist<T["record"]>): boolean {
     const { disk } = process;
     this.#countFaults(process, effect);
@@ -404,6 +413,7 @@ export class Executor<T extends MachineTypes> {
 
   // ---- Stalls
 
+  /** Suspends a process for some time. `stall` is the reason, one of the bits of {@link STALL}. */
   stall(process: Process<T>, stall: number, durationUs: Micros): void {
     process.stalls |= stall;
     const lane = this.lanes.stalls(process.index);
@@ -436,7 +446,7 @@ export class Executor<T extends MachineTypes> {
       this.#step(process, inbox.shift()!);
   }
 
-  // ---- Helpers
+  // ---- Crashes
 
   /** Terminates a process. Its memory and timers are lost, and so are the requests in its inbox. */
   lose(process: Process<T>, how: string, isByFault = false): void {
@@ -452,6 +462,8 @@ export class Executor<T extends MachineTypes> {
     for (const observer of this.dispatch.crashes) observer.onCrash!(process);
     this.network.hangUp(process, this.#processes.values(), inbox);
   }
+
+  // ---- The trace and its hash
 
   /** Adds an event to the trace hash. */
   mark(kind: number, process: number, digest: number): void {

@@ -16,6 +16,9 @@ import type { WorldOptions } from "./world-options.ts";
 /**
  * A simulated world: processes with their disks, the network between them, and the queue of pending events. The world
  * does not depend on faults or properties: faults call its methods, and properties observe it.
+ *
+ * {@link run} is the simulator's loop. It takes the next event from the agenda, and the {@link Executor} delivers that
+ * event to its process. Time is virtual: it jumps from one event to the next, so waiting costs nothing.
  */
 export class World<T extends MachineTypes> {
   readonly system: System<T>;
@@ -62,73 +65,7 @@ export class World<T extends MachineTypes> {
     });
   }
 
-  /**
-   * Returns a copy of this world, without observers. Given the same faults and requests, both worlds behave the same.
-   * Copying is cheap, because states, messages and disks are immutable and shared.
-   *
-   * @param trace receives the trace of the copy
-   * @throws Error if faults or actions of the scenario are still scheduled, because they are bound to this world
-   */
-  copy(trace?: TraceSink): World<T> {
-    const agenda = this.#agenda;
-    if (!(agenda instanceof TimedAgenda)) throw new Error("only a world whose events happen in time can be copied");
-    if (this.network.tcp !== null) throw new Error("a world with TCP connections cannot be copied");
-    if (this.points.any) throw new Error("a world cannot be copied while faults wait for a point in it");
-    const own = new TimedAgenda<WorldEvent<T>>();
-    const { trace: _trace, ...options } = this.#options;
-    const copy = new World(this.system, { ...options, agenda: own, ...(trace === undefined ? {} : { trace }) });
-    const events = new EventCopies(copy.processes);
-    for (const [i, process] of this.processes.entries()) copy.processes[i]!.takeOver(process, events);
-    own.takeOver(agenda, (event) => events.of(event));
-    copy.network.takeOver(this.network, copy.processes, events);
-    copy.hash.takeOver(this.hash);
-    copy.coverage.takeOver(this.coverage);
-    copy.#executor.events = this.events;
-    for (const id of this.#lost) copy.#lost.add(id);
-    for (const [host, times] of this.#powerLosses) copy.#powerLosses.set(host, times);
-    return copy;
-  }
-
-  /**
-   * The number of events so far: message deliveries, timer firings, ends of an fsync or a pause, client requests, and
-   * actions of the scenario.
-   */
-  get events(): number {
-    return this.#executor.events;
-  }
-
-  /** Whether the run was stopped. An observer sets this to end the run. */
-  get stopped(): boolean {
-    return this.#executor.stopped;
-  }
-
-  set stopped(stopped: boolean) {
-    this.#executor.stopped = stopped;
-  }
-
-  /** Replaces all observers. They are called in this order. */
-  observe(observers: readonly Observer<T>[]): void {
-    this.#executor.dispatch = new ObserverDispatch(this.system, observers);
-  }
-
-  /** Virtual time, in microseconds from the start of the run. */
-  get now(): Micros {
-    return this.#agenda.now;
-  }
-
-  /**
-   * The time at which the next event is due. If a chooser orders the events instead of their times, this is always
-   * `now`.
-   */
-  get nextDueUs(): Micros {
-    return this.#agenda instanceof TimedAgenda ? this.#agenda.nextDue : this.now;
-  }
-
-  /** Switches to another seed for all later latencies and timeouts. Messages in flight are not affected. */
-  reseed(seed: string | number): void {
-    this.network.reseed(seed);
-    for (const process of this.processes) process.reseed(seed);
-  }
+  // ---- The event loop
 
   /** Starts all processes, in order. */
   start(): void {
@@ -177,6 +114,59 @@ export class World<T extends MachineTypes> {
     return this.now;
   }
 
+  /** Delivers a client's request to a process immediately. The request is lost if the process is not up. */
+  request(to: ProcessId, id: RequestId, body: T["request"]): void {
+    const process = this.process(to);
+    if (process.status !== "up") {
+      this.#executor.tell(
+        process,
+        () => `request ${id} finds it ${process.status}`,
+        noticeEvent({ kind: "undelivered" }),
+      );
+      for (const observer of this.#executor.dispatch.requestsLost) observer.onRequestLost!(process, id);
+      return;
+    }
+    for (const observer of this.#executor.dispatch.requests) observer.onRequest!(process, id, body);
+    this.#executor.arrive(process, new WorldEvent<T>(EVENT.request, 0, process, process.incarnation, id, body));
+  }
+
+  // ---- The state of the world
+
+  /**
+   * The number of events so far: message deliveries, timer firings, ends of an fsync or a pause, client requests, and
+   * actions of the scenario.
+   */
+  get events(): number {
+    return this.#executor.events;
+  }
+
+  /** Whether the run was stopped. An observer sets this to end the run. */
+  get stopped(): boolean {
+    return this.#executor.stopped;
+  }
+
+  set stopped(stopped: boolean) {
+    this.#executor.stopped = stopped;
+  }
+
+  /** Replaces all observers. They are called in this order. */
+  observe(observers: readonly Observer<T>[]): void {
+    this.#executor.dispatch = new ObserverDispatch(this.system, observers);
+  }
+
+  /** Virtual time, in microseconds from the start of the run. */
+  get now(): Micros {
+    return this.#agenda.now;
+  }
+
+  /**
+   * The time at which the next event is due. If a chooser orders the events instead of their times, this is always
+   * `now`.
+   */
+  get nextDueUs(): Micros {
+    return this.#agenda instanceof TimedAgenda ? this.#agenda.nextDue : this.now;
+  }
+
   /** The process of that id. Throws if there is none. */
   process(id: ProcessId): Process<T> {
     const process = this.#byId.get(id);
@@ -204,23 +194,12 @@ export class World<T extends MachineTypes> {
     return one === null ? this.processes.filter(({ host }) => host === name) : [one];
   }
 
-  /** Delivers a client's request to a process immediately. The request is lost if the process is not up. */
-  request(to: ProcessId, id: RequestId, body: T["request"]): void {
-    const process = this.process(to);
-    if (process.status !== "up") {
-      this.#executor.tell(
-        process,
-        () => `request ${id} finds it ${process.status}`,
-        noticeEvent({ kind: "undelivered" }),
-      );
-      for (const observer of this.#executor.dispatch.requestsLost) observer.onRequestLost!(process, id);
-      return;
-    }
-    for (const observer of this.#executor.dispatch.requests) observer.onRequest!(process, id, body);
-    this.#executor.arrive(process, new WorldEvent<T>(EVENT.request, 0, process, process.incarnation, id, body));
+  /** The directed link between two processes, on which network faults act. */
+  link(from: ProcessId, to: ProcessId): Link {
+    return this.network.link(this.process(from), this.process(to));
   }
 
-  // ---- Processes
+  // ---- Starting and stopping processes
 
   /** Starts a process from its disk. Does nothing if the process is up or permanently lost. */
   boot(id: ProcessId): void {
@@ -381,11 +360,7 @@ export class World<T extends MachineTypes> {
     this.#executor.syncs.release();
   }
 
-  link(from: ProcessId, to: ProcessId): Link {
-    return this.network.link(this.process(from), this.process(to));
-  }
-
-  // ---- Faults
+  // ---- Counts and the trace
 
   /**
    * Adds one to the count of injected faults of this kind. Suites call this for their own faults; {@link faultBegins}
@@ -395,7 +370,11 @@ export class World<T extends MachineTypes> {
     this.faultTally.count(kind);
   }
 
-  /** @param isCounted false for a fault that counts only once it has affected a call */
+  /**
+   * Records that a fault has begun.
+   *
+   * @param isCounted false for a fault that counts only once it has affected a call
+   */
   faultBegins(kind: string, isCounted = true): void {
     const { begun } = this.faultTally;
     begun.set(kind, (begun.get(kind) ?? 0) + 1);
@@ -422,5 +401,40 @@ export class World<T extends MachineTypes> {
   /** Adds an entry to the trace which says that a fault of this kind has no target. */
   tellFaultMissed(fault: string): void {
     this.tell(() => `fault ${fault} finds no target`, noticeEvent({ kind: "faultMissed", fault }));
+  }
+
+  // ---- Forks of a run
+
+  /**
+   * Returns a copy of this world, without observers. Given the same faults and requests, both worlds behave the same.
+   * Copying is cheap, because states, messages and disks are immutable and shared.
+   *
+   * @param trace receives the trace of the copy
+   * @throws Error if faults or actions of the scenario are still scheduled, because they are bound to this world
+   */
+  copy(trace?: TraceSink): World<T> {
+    const agenda = this.#agenda;
+    if (!(agenda instanceof TimedAgenda)) throw new Error("only a world whose events happen in time can be copied");
+    if (this.network.tcp !== null) throw new Error("a world with TCP connections cannot be copied");
+    if (this.points.any) throw new Error("a world cannot be copied while faults wait for a point in it");
+    const own = new TimedAgenda<WorldEvent<T>>();
+    const { trace: _trace, ...options } = this.#options;
+    const copy = new World(this.system, { ...options, agenda: own, ...(trace === undefined ? {} : { trace }) });
+    const events = new EventCopies(copy.processes);
+    for (const [i, process] of this.processes.entries()) copy.processes[i]!.takeOver(process, events);
+    own.takeOver(agenda, (event) => events.of(event));
+    copy.network.takeOver(this.network, copy.processes, events);
+    copy.hash.takeOver(this.hash);
+    copy.coverage.takeOver(this.coverage);
+    copy.#executor.events = this.events;
+    for (const id of this.#lost) copy.#lost.add(id);
+    for (const [host, times] of this.#powerLosses) copy.#powerLosses.set(host, times);
+    return copy;
+  }
+
+  /** Switches to another seed for all later latencies and timeouts. Messages in flight are not affected. */
+  reseed(seed: string | number): void {
+    this.network.reseed(seed);
+    for (const process of this.processes) process.reseed(seed);
   }
 }
