@@ -130,13 +130,13 @@ test("each known finding states its severity, consequence, preconditions and evi
   expect(incomplete.map(({ id }) => id)).toEqual([]);
 });
 
-test("the README and Figures count the known findings by their fields", () => {
+test("the list of findings and Figures count the known findings by their fields", () => {
   const reproduced = findings.filter(({ evidence }) => evidence === "reproduced");
   const count = (severity: Finding["severity"]) => reproduced.filter((one) => one.severity === severity).length;
   const real = reproduced.filter(({ severity }) => severity !== "intended");
   const onServers = (some: readonly Finding[]) => some.filter(({ reproducedOn }) => reproducedOn === "servers").length;
   const claims = [
-    `[${real.length} bugs of Kubernetes and etcd]`,
+    ` ${real.length} bugs of Kubernetes and etcd`,
     ` ${onServers(real)} on real servers, and ${real.length - onServers(real)} against`,
     ` ${count("unsafe")} break a guarantee or crash a component, ${count("stuck")} stop progress`,
     ` ${count("delay")} are delays, and ${count("minor")} are minor`,
@@ -144,7 +144,7 @@ test("the README and Figures count the known findings by their fields", () => {
     ` ${count("intended")} findings of intended behaviour`,
   ];
   const read = (file: string) => readFileSync(join(PROJECT_ROOT, file), "utf8");
-  expect(claims.filter((claim) => !read("README.md").includes(claim))).toEqual([]);
+  expect(claims.filter((claim) => !read("scenarios/findings/README.md").includes(claim))).toEqual([]);
   expect(/^\| known findings \| (.*?) \|/m.exec(read("docs/internals/figures.md"))?.[1]).toBe(
     `${reproduced.length}/${findings.length} reproduced with upstream's code, ${onServers(reproduced)} of them on real servers; this includes intended behaviour`,
   );

@@ -5,7 +5,7 @@ import { expect, test } from "vitest";
 import { PROJECT_ROOT } from "../../src/runner/loader/project.ts";
 import { copyCheckout, InstalledProject } from "../package.ts";
 import { deadPackageLinks } from "./links.ts";
-import { listPaths, readPages, tableBelow } from "./markdown.ts";
+import { listPaths, type Page, readPages, tableBelow } from "./markdown.ts";
 import { runBlocks, type Workspace } from "./run-page.ts";
 import { commandsOf, fileNameOf, type ShellCommand } from "./shell-blocks.ts";
 import { isTutorial, needsGo, startTutorial } from "./tutorials.ts";
@@ -32,6 +32,18 @@ async function startPage(): Promise<Workspace> {
   return { path: project.path, folderFor: (command) => (isRun(command) ? folderFor(command, project) : undefined) };
 }
 
+/** The README is read in a checkout. */
+async function startReadme(): Promise<Workspace> {
+  const path = `${(await InstalledProject.create()).path}-readme`;
+  copyCheckout(path);
+  return { path, folderFor: (command) => (isRun(command) ? path : undefined) };
+}
+
+function start(page: Page): Promise<Workspace> {
+  if (page.path === "README.md") return startReadme();
+  return isTutorial(page) ? startTutorial(page) : startPage();
+}
+
 /** The scripts of npm belong to the checkout. A copy keeps their reports out of the real one. */
 function folderFor({ text }: ShellCommand, project: InstalledProject): string {
   if (!text.startsWith("npm ")) return project.path;
@@ -46,7 +58,7 @@ test.for(pages.filter(({ blocks }) => blocks.flatMap(commandsOf).some(isRun)))(
   async (page, { expect, signal, skip }) => {
     if (isTutorial(page) && needsGo(page) && process.env["SEATRIAL_UPSTREAM"] !== "1")
       skip("SEATRIAL_UPSTREAM=1 runs it: its build takes minutes");
-    await runBlocks(page.blocks, await (isTutorial(page) ? startTutorial(page) : startPage()), { expect, signal });
+    await runBlocks(page.blocks, await start(page), { expect, signal });
   },
 );
 

@@ -16,9 +16,14 @@ export function deadLinks(pages: readonly Page[], paths: readonly string[]): str
   );
 }
 
-/** The same for the package. The READMEs in `src` are for contributors, and may link to code that only a checkout has. */
+/**
+ * The same for the package. The README, ARCHITECTURE.md and the READMEs in `src` are read in a checkout, and may link to
+ * code that only a checkout has.
+ */
 export function deadPackageLinks(pages: readonly Page[], paths: readonly string[]): string[] {
-  return deadLinks(pages, paths).filter((link) => !/^src\/\S+: (?!.*(\.md|#))/.test(link));
+  return deadLinks(pages, paths).filter(
+    (link) => !/^(src\/\S+|README\.md|ARCHITECTURE\.md): (?!.*(\.md|#))/.test(link),
+  );
 }
 
 /** Selects the paths that `npm pack` includes, given the field `files` of package.json. */

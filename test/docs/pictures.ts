@@ -41,7 +41,7 @@ function ofFailure(name: string, height: number, page = pageAt(`docs/tutorials/$
 }
 
 const PICTURES: readonly Picture[] = [
-  ofFailure("election", 880, { ...readme, blocks: readme.blocks.filter(({ language }) => language !== "sh") }),
+  ofFailure("election", 880, { ...readme, blocks: readme.blocks.filter(({ text }) => text.includes("election.mjs")) }),
   ofFailure("protocol", 980),
   ofFailure("built-in-models", 860),
   ofFailure("node-service", 700),
