@@ -1,4 +1,8 @@
-/** The damage that the fault `corrupt` does to a program's files. */
+/**
+ * The damage that the fault `corrupt` does to a program's files. Of the faults in Alagappan et al., "Protocol-Aware
+ * Recovery for Consensus-Based Storage" (table 2), we lack missing, unopenable and lengthened files, and a read-only or
+ * unmountable file system.
+ */
 import type { DiskRecord } from "../sandbox/node/realm/disk-records.ts";
 import { SECTOR_BYTES, type Write } from "./durability.ts";
 import { FileTree } from "./file-tree.ts";

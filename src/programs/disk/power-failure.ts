@@ -1,4 +1,12 @@
-/** Draws the state in which a power failure leaves a program's disk. `docs/reference/disk.md` lists the rules. */
+/**
+ * Draws the state in which a power failure leaves a program's disk. `docs/reference/disk.md` lists the rules.
+ *
+ * The rules for overwrites, appends and names come from Pillai et al., "All File Systems Are Not Created Equal", table 1
+ * and section 2.2. Their weakest model also has random bytes after an append, and renames that are not atomic; `posix`
+ * has neither. They found that many file systems store a file's data before its rename, which we do not promise. The
+ * zeros after an append come from the report "ext4: defer updating i_disksize until endio" (linux-ext4, March 2023).
+ * As in LazyFS, data stays in the page cache until the program syncs it.
+ */
 
 import { joinNames } from "../../engine/narration/text.ts";
 import { groupBy } from "../../engine/simulator/collections.ts";

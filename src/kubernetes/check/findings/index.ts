@@ -29,7 +29,7 @@ import { livenessPorts, probesOfLoopback, probesOfServicePorts, servicePorts, st
 import { coldStarts } from "./probes.ts";
 import { silentService, versionedSelectors } from "./services.ts";
 
-/** The rules that need only the manifests. To add a rule, add an entry here and an item to the rules in docs/reference/check-input.md. */
+/** The rules that need only the manifests. To add a rule, add an entry here and its id to the rules in docs/reference/check-input.md. */
 export const RULES: readonly Rule[] = [
   servicePorts,
   livenessPorts,
