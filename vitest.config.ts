@@ -10,9 +10,11 @@ import { TimeReporter } from "./test/time-reporter.ts";
 /** Slow tests, and those that start processes, browsers or servers. */
 const END_TO_END = `${FOLDERS}/**/*.e2e.test.ts`;
 
+/** Whether the tests measure coverage. */
 const isCounting = process.argv.includes("--coverage") || process.env["SEATRIAL_TEST_COVERAGE"] === "1";
 /** The projects inherit the setting below, and vitest prefers that of a project to its command line. */
 const hasWorkersOption = process.argv.some((word) => /^--max-?workers\b/i.test(word));
+/** The file that receives the duration of each test file. */
 const timesFile = process.env["SEATRIAL_TEST_TIMES"];
 
 /** Node.js imports the sources itself: through Vite, simulations take half as long again. */

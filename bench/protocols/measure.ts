@@ -14,6 +14,7 @@ const RELEASE = "043153c9";
 const { env } = process;
 const SEEDS = (env["SEATRIAL_BENCH_SEEDS"] ?? "101,102,103").split(",");
 const SECONDS_MAX = Number(env["SEATRIAL_BENCH_SECONDS"] ?? 30);
+/** Selects bugs by a regular expression. */
 const SELECTION = new RegExp(env["SEATRIAL_BENCH_BUGS"] ?? "");
 /** An installed checkout that takes the place of the release. */
 const BASE = env["SEATRIAL_BENCH_BASE"];

@@ -13,6 +13,7 @@ import { outsidePromiseJobs } from "../../src/runner/outside-promises.ts";
 import { HAS_GO } from "../go.ts";
 import type { Pair, Subject } from "./pair.ts";
 
+/** `SEATRIAL_TEST_FAULT_SEEDS=1,2,3` replaces seed 1. The other variable names a file for the runs that each bug needs. */
 const { SEATRIAL_TEST_FAULT_SEEDS: seeds, SEATRIAL_TEST_FAULT_RUNS: runsFile } = process.env;
 const RUNS_MAX = 100;
 /** A campaign that must hold has at least this many runs, and at least as many as the bug has needed. */

@@ -15,6 +15,7 @@ import {
 } from "../../../test/check-relations.ts";
 import { fc } from "../../engine/harness/suite/fast-check.ts";
 
+/** `SEATRIAL_TEST_RELATIONS=SEED,COUNT` sets the seed and the number of applications. */
 const [seed, size] = (process.env["SEATRIAL_TEST_RELATIONS"] ?? "1,6").split(",").map(Number) as [number, number];
 const TIMEOUT_MS = 60_000 + 20_000 * size;
 const EDITS: Readonly<Record<string, Edit>> = { ...BROKEN, ...EQUIVALENT, ...WORSE };

@@ -12,6 +12,7 @@ import { programMachine } from "../sandbox/machine.ts";
 import { runUntilIdle } from "../sandbox/node/standalone.ts";
 import { prepareProgram } from "../sandbox/programs.ts";
 
+/** `SEATRIAL_TEST_FILE_CALLS=5000,2` compares 5,000 sequences from seed 2. */
 const [SEQUENCES, SEED] = (process.env["SEATRIAL_TEST_FILE_CALLS"] ?? "200,1").split(",").map(Number);
 const BATCH = 200;
 const FOLDER = fileURLToPath(new URL("./testdata/calls", import.meta.url));

@@ -378,6 +378,7 @@ const applications = fc.record({
     fc.constantFrom("rollout", "rollout-broken", "pod-killed"),
   ),
 });
+/** `SEATRIAL_TEST_APPLICATIONS=20` tests 20 generated applications. */
 const numRuns = Number(process.env["SEATRIAL_TEST_APPLICATIONS"] ?? 1);
 
 test.each(fc.sample(fc.noBias(applications), { seed: 1, numRuns }))(
