@@ -9,39 +9,24 @@ Exit status:
 export const HELP = {
   seatrial: `
 Examples:
-  seatrial run                        seatrial.yaml if it exists, otherwise every suite
-  seatrial run raft --time 10m        as many runs as fit into ten minutes
-  seatrial replay reports/failures/raft-….json
-                                      what led to a violation
-  seatrial report                     the last result, and its gaps in coverage
-  seatrial verify my-protocol.ts      all states of your state machine, within bounds
-  seatrial bugs                       seeds known bugs in the models, and checks that they are found
-  seatrial mutate my-protocol.ts      would the properties notice a mistake in the machine?
-  seatrial init                       a first simulation for the service in this directory
-  seatrial check-history ops.log --model cas-register
-  seatrial check k8s/                 the downtime of your services under faults
-  seatrial serve                      a whole cluster for tests, behind the real API
-  seatrial envtest                    the same API for unchanged envtest suites
-  seatrial play k8s/                  a page with a running cluster, in which you inject faults
-  seatrial schedule --nodes nodes.yaml --pods pods.yaml --explain
+  seatrial run raft --seed 1 --runs 100          run a built-in suite
+  seatrial run my-protocol.ts --time 10m --bail  run your own simulation until it fails
+  seatrial run --junit out.xml --coverage        write reports for CI
+  seatrial replay reports/failures/raft-….json   show what led to a violation
+  seatrial report                                show the last result and its coverage
+  seatrial verify my-protocol.ts                 check all states within bounds
+  seatrial init                                  write a simulation of the project in this directory
 
-Tutorials and guides: docs/README.md, in the folder of the package.
+seatrial COMMAND --help lists a command's options. The manual begins at docs/README.md in the package.
 ${EXIT_STATUS}`,
 
   run: `
 Examples:
-  seatrial run                                 seatrial.yaml if it exists, otherwise all suites
-  seatrial run raft --profile ci --seed 7      the same 10,000 runs on every machine
-  seatrial run raft --shard 2/4 --seed 7       the second quarter of the runs with this seed
-  seatrial run --scenario scenarios/raft       named scenarios only; each must end as its file expects
-  seatrial run my-protocol.ts                  the simulations that a file defines
-  seatrial run control-plane --manifests k8s/  your own manifests on a cluster with faults
-  seatrial run --base origin/main              fail only for violations that this revision does not have
-  seatrial run --bail --no-corpus --json out.json
-  seatrial run raft --coverage                 and which situations, rules, lines and branches no run reached
-  seatrial run --html                          and a page beside each failure file
-  seatrial run --profile long --queue redis://queue:6379
-                                               on all machines that run seatrial worker redis://queue:6379
+  seatrial run my-protocol.ts --bail --html  the simulations of a file, until one fails
+  seatrial run raft --profile ci --seed 7    the same 10,000 runs on every machine
+  seatrial run raft --shard 2/4 --seed 7     the second quarter of the runs with this seed
+  seatrial run --base origin/main            fail only for violations that this revision does not have
+  seatrial run raft --coverage               also list the lines and branches that no run reached
 ${EXIT_STATUS}`,
 
   verify: `

@@ -170,20 +170,23 @@ export const runTimeoutOption = () =>
     .argParser(durationOption)
     .default(300, "5m");
 
-/** The options that `run` and `report` share. */
+export const minCoverageOption = () =>
+  new Option(
+    "--min-coverage <percents>",
+    "do not pass below these percentages: 80 for lines, or lines=80,branches=70,functions=90,rules=95,situations=100,properties=100",
+  );
+export const baselineOption = () =>
+  new Option(
+    "--baseline <file>",
+    "an earlier result of --json: mark what is new, and do not pass if a suite, property, kind of fault or coverage is lost",
+  );
+export const verboseOption = () =>
+  new Option("--verbose", "print every suite in detail, with all known findings and gaps");
+
+/** Adds the options by which a command judges and prints the result of a campaign. */
 export function addReportingOptions(command: Command): Command {
-  return command
-    .option(
-      "--min-coverage <percents>",
-      "do not pass below these percentages: 80 for lines, or lines=80,branches=70,functions=90,rules=95,situations=100,properties=100",
-    )
-    .option(
-      "--baseline <file>",
-      "an earlier result of --json: mark what is new, and do not pass if a suite, property, kind of fault or coverage is lost",
-    )
-    .option("--verbose", "print every suite in detail, with all known findings and gaps");
+  return command.addOption(minCoverageOption()).addOption(baselineOption()).addOption(verboseOption());
 }
 
-export function guidedOption(): Option {
-  return new Option("--guided", "has no effect; accepted for the scripts of earlier releases");
-}
+export const guidedOption = () =>
+  new Option("--guided", "has no effect; accepted for the scripts of earlier releases").hideHelp();

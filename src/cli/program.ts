@@ -7,6 +7,7 @@ import { HELP } from "./help.ts";
 import {
   addReportingOptions,
   attemptOption,
+  baselineOption,
   boundsOption,
   checkOption,
   durationOption,
@@ -14,6 +15,7 @@ import {
   findingsOption,
   guidedOption,
   integerOption,
+  minCoverageOption,
   percentOption,
   refuseOptions,
   reportsOption,
@@ -25,6 +27,7 @@ import {
   shrinkTimeOption,
   sizeOption,
   suitesOption,
+  verboseOption,
   workersOption,
 } from "./options.ts";
 import { addRealOptions } from "./real-options.ts";
@@ -40,32 +43,30 @@ type CommandEntry = readonly [add: (root: Command) => Command, load: () => Promi
  * load the others.
  */
 const COMMANDS: Readonly<Record<string, readonly CommandEntry[]>> = {
-  "Run suites, replay failures and report coverage:": [
+  "Main commands:": [
     [addRun, async () => (await import("./commands/run.ts")).runCommand],
     [addReplay, async () => (await import("./commands/replay.ts")).replayAllCommand],
     [addReport, async () => (await import("./commands/report.ts")).reportCommand],
-    [addBisect, async () => (await import("./commands/bisect.ts")).bisectCommand],
-    [addWorker, async () => (await import("./commands/worker.ts")).workerCommand],
-  ],
-  "Your own protocol, or a change of the built-in models:": [
     [addVerify, async () => (await import("./commands/verify.ts")).verifyCommand],
+    [addInit, async () => (await import("./commands/init.ts")).initCommand],
+  ],
+  "Test the properties themselves:": [
     [addMutate, async () => (await import("./commands/mutate.ts")).mutateCommand],
     [addBugs, async () => (await import("./commands/bugs.ts")).bugsCommand],
     [addUpdateEdits, async () => (await import("./commands/update-edits.ts")).updateEditsCommand],
   ],
-  "Your Node service or Go operator:": [
-    [addInit, async () => (await import("./commands/init.ts")).initCommand],
-    [addBuild, async () => (await import("./commands/build.ts")).buildCommand],
-    [addServe, async () => (await import("./commands/serve.ts")).serveCommand],
-    [addEnvtest, async () => (await import("./commands/envtest.ts")).envtestCommand],
-    [addCheckHistory, async () => (await import("./commands/check-history.ts")).checkHistoryCommand],
-  ],
-  "Your manifests:": [
+  "Kubernetes manifests and test clusters:": [
     [addCheck, async () => (await import("./commands/check.ts")).checkCommand],
     [addPlay, async () => (await import("./commands/play.ts")).playCommand],
     [addSchedule, async () => (await import("./commands/schedule.ts")).scheduleCommand],
+    [addServe, async () => (await import("./commands/serve.ts")).serveCommand],
+    [addEnvtest, async () => (await import("./commands/envtest.ts")).envtestCommand],
   ],
-  "Reference:": [
+  "Other tools:": [
+    [addCheckHistory, async () => (await import("./commands/check-history.ts")).checkHistoryCommand],
+    [addBisect, async () => (await import("./commands/bisect.ts")).bisectCommand],
+    [addWorker, async () => (await import("./commands/worker.ts")).workerCommand],
+    [addBuild, async () => (await import("./commands/build.ts")).buildCommand],
     [addList, async () => (await import("./commands/list.ts")).listCommand],
     [addSchema, async () => (await import("./commands/schema.ts")).schemaCommand],
   ],
@@ -79,7 +80,7 @@ const COMMANDS: Readonly<Record<string, readonly CommandEntry[]>> = {
 export function createProgram(onExit: (status: ExitStatus) => void = () => {}): Command {
   const root = new Command("seatrial")
     .description(
-      "Property-based verification and chaos testing. Runs Raft, an etcd-like store, Kubernetes or your own programs in a deterministic simulator, injects faults (crashes, partitions, lost messages), and checks safety invariants at every step and liveness after the faults end. The same seed gives the same runs on every machine; for your programs, that needs the same versions of Node, Go and Postgres.",
+      "Finds bugs in distributed systems. Runs Raft, etcd, Kubernetes or your own code in a deterministic simulator, injects faults, and checks properties. Each failure shrinks to a small counterexample that replays exactly.",
     )
     .version(VERSION, "-V, --version")
     .exitOverride()
@@ -113,45 +114,52 @@ function addRun(root: Command): Command {
     .command("run")
     .summary("run simulations, and save a small counterexample for each violation")
     .description(
-      "Runs the saved failures of each suite first, then its searches together with its named scenarios. Shrinks each counterexample, and saves it as a failure file. Seed, profile and run number determine a run, together with --schedule, --component and --manifests. Workers, shards and machines have no effect on it.",
+      "Runs the saved failures of each suite, and then scenarios that it generates from a seed. Shrinks each violation to a small counterexample, and saves it as a failure file. The same seed and options give the same runs, with any number of workers or shards.",
     )
     .argument(
       "[suite...]",
-      "the suites to run, or files that define some with simulate (default: seatrial.yaml if it exists, otherwise all suites)",
-    )
-    .option(
-      "--profile <name>",
-      "the number and size of the runs: smoke, quick, ci, … (seatrial list shows all)",
-      "quick",
-    )
-    .option("--runs <n>", "generated runs of each suite (default: set by the profile)", integerOption(0, 1e9))
-    .option("--seed <n>", "seed of all runs (default: 1 if CI is set, otherwise random and printed)", seedOption)
+      "names of suites, or files that call simulate (default: seatrial.yaml if it exists, otherwise all suites)",
+    );
+  addMainRunOptions(command.optionsGroup("Main options:"));
+  addRunSelection(command.optionsGroup("Choose what runs:"));
+  command
+    .optionsGroup("Decide what passes:")
+    .addOption(findingsOption())
+    .addOption(minCoverageOption())
+    .addOption(baselineOption())
+    .addOption(selfCheckOption())
+    .addOption(runTimeoutOption())
+    .optionsGroup("Run in parallel:")
     .addOption(workersOption())
-    .option(
-      "--shard <i/n>",
-      "run only part i of n of the generated scenarios; part 1 also runs the corpus",
-      shardOption,
-    )
-    .option(
-      "--queue <url>",
-      "let workers on other machines run the generated scenarios: the address of a Redis, such as redis://queue:6379",
-    )
-    .option(
-      "--time <duration>",
-      "time for each suite, such as 90s or 10m. Without --runs, runs as many simulations as fit",
-      durationOption,
-    )
+    .option("--queue <url>", "share the runs with seatrial worker on other machines, through this Redis");
+  return addRealOptions(command)
+    .optionsGroup("Shrinking and output:")
+    .option("--no-shrink", "save counterexamples without shrinking them")
+    .addOption(shrinkTimeOption())
+    .addOption(reportsOption())
+    .addOption(verboseOption())
+    .helpOption(true)
+    .addHelpText("after", HELP.run);
+}
+
+function addMainRunOptions(command: Command): void {
+  command
+    .option("--seed <n>", "the seed of all runs (default: random, or 1 if CI is set)", seedOption)
+    .option("--runs <n>", "the number of runs of each suite (default: set by the profile)", integerOption(0, 1e9))
+    .option("--time <duration>", "run each suite for this long, such as 90s or 10m, or until --runs", durationOption)
+    .option("--profile <name>", "the number and size of the runs, such as smoke, quick or ci", "quick")
     .option("--bail", "stop at the first violation")
-    .option(
-      "--base <revision>",
-      "the code before your change, as a Git revision or a folder. A violation that it has too is reported as pre-existing, and does not fail the campaign",
-    )
-    .addOption(guidedOption())
-    .option(
-      "--search-corpus <dir>",
-      "first run the scenarios that an earlier release kept in this directory; nothing is written there",
-    )
+    .option("--base <revision>", "fail only for violations that this Git revision or folder does not have")
+    .option("--shard <i/n>", "run only part i of n; seatrial report merges the parts", shardOption)
+    .option("--coverage", "measure lines and branches, and write HTML, lcov and Cobertura reports")
+    .option("--html", "write a page that shows each counterexample");
+  for (const { name, description } of REPORTERS) command.option(`--${name} <file>`, description);
+}
+
+function addRunSelection(command: Command): void {
+  command
     .option("--scenario <path...>", "run only these scenario or failure files, or directories of them")
+    .option("--no-corpus", "skip earlier failures and named scenarios")
     .addOption(
       new Option(
         "--search <name>",
@@ -171,29 +179,17 @@ function addRun(root: Command): Command {
     )
     .option(
       "--manifests <path>",
-      "start every generated cluster with these Kubernetes manifests: a file, a directory with .yaml, .yml and .json files at any depth, a Helm chart or a kustomization",
+      "start every generated cluster with these Kubernetes manifests: a file, a directory, a Helm chart or a kustomization",
     )
-    .addOption(findingsOption())
-    .option("--no-corpus", "skip earlier failures and named scenarios")
-    .option("--no-shrink", "save counterexamples without shrinking them")
-    .addOption(shrinkTimeOption())
-    .option(
-      "--html",
-      "write a page beside each failure file: it shows the run and, for models and machines, repeats it with your changes",
-    )
-    .addOption(selfCheckOption())
-    .option("--coverage", "also measure lines and branches, print the gaps, and write lcov and Cobertura files")
-    .addOption(runTimeoutOption())
-    .addOption(reportsOption());
-  addReportingOptions(command);
-  for (const { name, description } of REPORTERS) command.option(`--${name} <file>`, description);
-  return addRealOptions(command).addOption(suitesOption()).addHelpText("after", HELP.run);
+    .addOption(suitesOption())
+    .addOption(guidedOption())
+    .addOption(new Option("--search-corpus <dir>", "first run the scenarios that an earlier release kept").hideHelp());
 }
 
 function addVerify(root: Command): Command {
   const command = root
     .command("verify")
-    .summary("check all states of your state machine, of Raft or of the controllers within bounds")
+    .summary("check all states of a state machine within bounds")
     .description(
       "Explores every order, delay, loss and duplicate of messages, and every timer and crash within bounds. Reports a shortest counterexample, or the bounds within which all properties hold. Without bounds, it tries wider and wider ones, and then makes random runs and walks, as the command run does. The small worlds of raft and control-plane have bounds of their own.",
     )
@@ -265,17 +261,59 @@ function addReplay(root: Command): Command {
     .command("replay")
     .summary("run one scenario again, and show what led to its violation")
     .description(
-      "Runs a failure file, a scenario file or one run of a campaign again. Shows the verdict and what led to a violation, and for a failure file whether the run is still the recorded one. A failure file of a seeded bug runs with that bug.",
+      "Runs a failure file, a scenario file or one run of a campaign again. Shows the verdict, and what led to a violation.",
     )
     .argument("[file|seed...]", "failure files, scenario files, or (with --run) the seed of a campaign")
-    .option("--suite <name>", "with --run: the suite")
-    .option("--seed <n>", "with --run: the campaign's seed", seedOption)
-    .option("--run <n>", "the number of a run in its campaign", integerOption(0, 1e9))
+    .optionsGroup("Replay a seed:")
+    .option("--suite <name>", "the suite")
+    .option("--seed <n>", "the campaign's seed", seedOption)
+    .option("--run <n>", "the number of the run in its campaign", integerOption(0, 1e9))
+    .option("--profile <name>", "the campaign's profile", "quick")
+    .addOption(suitesOption())
+    .optionsGroup("Inspect the run:")
+    .option("--trace", "also print the trace: who did what, one line per event")
+    .option("--tail <n>", "also print the last n lines of the trace", integerOption(1, 1e9))
+    .option("--all", "with --trace or --tail: include heartbeats, renewals and acknowledgements")
+    .option("--verbose", "also print the situations that the run reached, and its liveness exemptions")
+    .option(
+      "--html <file>",
+      "write a page that shows the run and, for models and machines, repeats it with your changes",
+    )
+    .option("--json", "print whole events as JSON, one per line; everything else goes to standard error")
+    .option("--trace-file <file>", "write every event to a file, as text or (with --json) as JSON")
+    .option("--debug", "make the run in the main thread, for a debugger; without one, wait until one attaches")
+    .option("--break-at <event>", "like --debug, and stop before the event with this number", eventOption)
+    .optionsGroup("Shrink and save:")
+    .option(
+      "--save [file]",
+      "shrink the scenario and keep it as a regression test, by default in scenarios/SUITE; a file that does not end in .yaml or .yml gets the whole scenario as JSON",
+    )
+    .option("--shrink", "first remove the faults, operations and fields that the violation does not need")
+    .option("--no-shrink", "with --save: keep the scenario as it is")
+    .addOption(shrinkTimeOption())
+    .addOption(workersOption());
+  addPrintedReplayOptions(command.optionsGroup("Options in the replay commands that reports print:"));
+  return addRealOptions(command)
+    .optionsGroup("Other options:")
+    .addOption(findingsOption())
+    .addOption(runTimeoutOption())
+    .helpOption(true)
+    .addHelpText("after", HELP.replay);
+}
+
+function addPrintedReplayOptions(command: Command): void {
+  command
+    .option("--inline <scenario>", "a whole scenario in one word")
+    .option("--edits <edits>", "turn the run or the file into its shrunk form")
+    .option("--check <digest>", "refuse to run any other scenario than the one of the report", checkOption)
     .option(
       "--attempt <address>",
       "with --run: one attempt, such as walks/94 (default: the first that fails)",
       attemptOption,
     )
+    .addOption(scheduleOption("with --run: the campaign's schedule"))
+    .option("--component <name>", "with --run: the campaign's component")
+    .option("--manifests <path>", "with --run: the campaign's manifests")
     .addOption(
       new Option("--bug <id>", "with --run: the seeded bug whose search made the run").conflicts([
         "schedule",
@@ -285,37 +323,7 @@ function addReplay(root: Command): Command {
         "edits",
       ]),
     )
-    .option("--no-hints", "with --bug: the search ignored the hints in the bug's file")
-    .option("--profile <name>", "with --run: the campaign's profile", "quick")
-    .addOption(scheduleOption("with --run: the campaign's schedule"))
-    .option("--component <name>", "with --run: the campaign's component")
-    .option("--manifests <path>", "with --run: the campaign's manifests")
-    .option("--inline <scenario>", "a whole scenario in one word, as reports print it")
-    .option("--edits <edits>", "turn the run or the file into its shrunk form, as reports print it")
-    .option("--check <digest>", "refuse to run any other scenario than the one of a report", checkOption)
-    .option("--shrink", "first remove the faults, operations and fields that the violation does not need")
-    .option("--no-shrink", "with --save: keep the scenario as it is")
-    .addOption(shrinkTimeOption())
-    .addOption(workersOption())
-    .option("--trace", "also print the trace: who did what, one line per event")
-    .option("--tail <n>", "also print the last n lines of the trace", integerOption(1, 1e9))
-    .option("--all", "with --trace or --tail: include heartbeats, renewals and acknowledgements")
-    .option("--verbose", "also print the situations that the run reached, and its liveness exemptions")
-    .option("--json", "print whole events as JSON, one per line; everything else goes to standard error")
-    .option("--trace-file <file>", "write every event to a file, as text or (with --json) as JSON")
-    .option(
-      "--html <file>",
-      "write a page that shows the run and, for models and machines, repeats it with your changes",
-    )
-    .option(
-      "--save [file]",
-      "shrink the scenario and keep it as a regression test, by default in scenarios/SUITE; a file that does not end in .yaml or .yml gets the whole scenario as JSON",
-    )
-    .option("--debug", "make the run in the main thread, for a debugger; without one, wait until one attaches")
-    .option("--break-at <event>", "like --debug, and stop before the event with this number", eventOption)
-    .addOption(runTimeoutOption())
-    .addOption(findingsOption());
-  return addRealOptions(command).addOption(suitesOption()).addHelpText("after", HELP.replay);
+    .option("--no-hints", "with --bug: the search ignored the hints in the bug's file");
 }
 
 function addBisect(root: Command): Command {
@@ -370,7 +378,7 @@ function addBugs(root: Command): Command {
         "try each bug's scenario from this file first, and search only if it finds nothing; add what a search finds",
       ).conflicts(["record", "recorded"]),
     )
-    .option("--record <file>", "like --counterexamples, but only add to the file")
+    .addOption(new Option("--record <file>", "like --counterexamples, but only add to the file").hideHelp())
     .option("--recorded <file>", "like --counterexamples, but only read the file")
     .addOption(workersOption())
     .addOption(reportsOption())
@@ -469,7 +477,7 @@ function addList(root: Command): Command {
     .command("list")
     .summary("list suites, properties, scenarios, known findings, seeded bugs and faults")
     .description(
-      "list suites with their safety and liveness properties, profiles and scenarios, known findings, seeded bugs, and kinds of fault",
+      "Lists the suites with their properties, profiles and scenarios, and the known findings, seeded bugs and kinds of fault.",
     )
     .argument("[suite...]", "only these suites")
     .option("--json", "print JSON")

@@ -4,6 +4,7 @@ import { type Command, Option } from "commander";
 export function addRealOptions(command: Command): Command {
   const implying = (flags: string, description: string) => new Option(flags, description).implies({ real: true });
   return command
+    .optionsGroup("Test the real etcd or Kubernetes:")
     .option(
       "--real",
       "run etcd itself in the suite store, Kubernetes' own controllers in control-plane, and its own scheduler in scheduler, in place of their models; needs Go",

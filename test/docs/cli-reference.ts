@@ -16,41 +16,65 @@ const EXIT_MEANINGS: Readonly<Record<(typeof EXIT)[keyof typeof EXIT], string>> 
 };
 
 export function renderCliReference(program: Command): string {
-  const overview = program.commands.map((command) => [
-    `[\`${command.name()}\`](#seatrial-${command.name()})`,
-    command.summary() || command.description(),
-    command.helpGroup().replace(/:$/, ""),
-  ]);
+  const [main, ...others] = groupsOf(program.commands);
   const sections = [
     "# CLI reference",
     "<!-- Generated from src/cli. To rewrite it: UPDATE=1 npx vitest run test/docs/references.test.ts -->",
     "Run `npx seatrial COMMAND` in the checkout, or in a project that has [installed the package](../guides/package.md). " +
-      "Every command accepts `--help`, and `npx seatrial --version` prints the version.",
-    renderTable(["command", "purpose", "group"], overview),
+      "Every command accepts `--help`. Most work needs only these commands, and [the others](#other-commands) follow them.",
+    renderOverview(main!),
+    ...main!.members.flatMap(renderCommand),
     "## Exit status",
     "These apply to every command, unless its section says more.",
     renderTable(
       ["status", "meaning"],
       Object.values(EXIT).map((status) => [String(status), EXIT_MEANINGS[status]]),
     ),
-    ...program.commands.flatMap(renderCommand),
+    "## Other commands",
+    ...others.flatMap((group) => [`**${group.heading}**`, renderOverview(group)]),
+    ...others.flatMap(({ members }) => members.flatMap(renderCommand)),
   ];
   return `${sections.join("\n\n")}\n`;
 }
 
+/** The commands or options under one heading of `--help`. The heading is empty if the help has no groups. */
+interface Group<T> {
+  readonly heading: string;
+  readonly members: readonly T[];
+}
+
+function groupsOf<T extends Command | Option>(all: readonly T[]): Group<T>[] {
+  const headingOf = (one: Command | Option) => ("flags" in one ? (one.helpGroupHeading ?? "") : one.helpGroup());
+  return [...new Set(all.map(headingOf))].map((heading) => ({
+    heading,
+    members: all.filter((one) => headingOf(one) === heading),
+  }));
+}
+
+function renderOverview({ members }: Group<Command>): string {
+  const rows = members.map((command) => [`[\`${command.name()}\`](#seatrial-${command.name()})`, command.summary()]);
+  return renderTable(["command", "purpose"], rows);
+}
+
 function renderCommand(command: Command): string[] {
-  const parameters = [
-    ...command.registeredArguments.map((argument) => row(argumentName(argument), argument)),
-    ...command.options.filter(({ hidden }) => !hidden).map((option) => row(option.flags, option)),
-  ];
   const notes = helpAfterOptions(command);
   return [
     `## seatrial ${command.name()}`,
     renderBlock("text", `seatrial ${command.name()} ${command.usage()}`),
-    command.description().replace(/^./, (first) => first.toUpperCase()),
-    ...(parameters.length === 0 ? [] : [renderTable(["argument or option", "description", "default"], parameters)]),
+    command.description(),
+    ...renderParameters(command),
     ...(notes === "" ? [] : [renderBlock("text", notes)]),
   ];
+}
+
+/** One table for each group of options. The arguments open the first table. */
+function renderParameters(command: Command): string[] {
+  const argumentRows = command.registeredArguments.map((argument) => row(argumentName(argument), argument));
+  return groupsOf(command.options.filter(({ hidden }) => !hidden)).flatMap(({ heading, members }, index) => {
+    const rows = [...(index === 0 ? argumentRows : []), ...members.map((option) => row(option.flags, option))];
+    const table = renderTable([index === 0 ? "argument or option" : "option", "description", "default"], rows);
+    return heading === "" ? [table] : [`**${heading}**`, table];
+  });
 }
 
 function argumentName(argument: Argument): string {

@@ -18,7 +18,7 @@ interface Reporter {
 export const REPORTERS = [
   {
     name: "json",
-    description: "write the whole result as JSON (seatrial schema result describes it)",
+    description: "write the whole result as JSON",
     render: renderJson,
   },
   { name: "junit", description: "write JUnit XML, with one test case per property", render: renderJunit },
