@@ -135,12 +135,12 @@ export interface CampaignOptions {
 }
 
 /**
- * Defines a test that makes the campaign of `seatrial run --bail` for a built-in suite, with all its searches and known
- * findings. The test fails if the campaign is violated or undecided.
+ * Defines a Vitest test that runs a built-in suite, as `seatrial run --bail` does. The test fails if a property is
+ * violated or the result is undecided. Import it from `seatrial/vitest`.
  *
  *     campaign("raft", { runs: 500 });
  *
- * @param suite the name of a built-in suite
+ * @param suite `raft`, `store`, `control-plane`, `scheduler` or `network`
  */
 export function campaign(suite: string, options: CampaignOptions = {}): void {
   check(Schema.Literals(BUILT_IN_NAMES), suite, "campaign");

@@ -25,6 +25,7 @@ export class StepEffects<T extends MachineTypes> {
   declare readonly now: Micros;
   /** The host's wall clock. */
   declare readonly wall: Micros;
+  /** The effects of the step so far, in order. */
   declare readonly effects: Effect<T>[];
 
   constructor(clock: ClockReading) {
@@ -34,18 +35,20 @@ export class StepEffects<T extends MachineTypes> {
   }
 
   /**
-   * Says that the next effects are work on one object, so that the story of a failure can name the rules that were taken
-   * for it. A replay observes this call, which does nothing else.
+   * @internal Says that the next effects are work on one object, so that the story of a failure can name the rules that
+   * were taken for it. A replay observes this call, which does nothing else.
    *
    * @param _subject the key of the object, or null when that work ends
    * @param _worker the part of the process that does the work, such as a controller
    */
   workOn(_subject: string | null, _worker?: string): void {}
 
+  /** Records that the step has taken a rule, for coverage and for the triggers of faults. */
   note(note: Note): void {
     this.effects.push(note);
   }
 
+  /** Sends a message to a process. */
   send(to: ProcessId, message: T["message"]): void {
     this.effects.push({ kind: "send", to, message });
   }
@@ -62,6 +65,7 @@ export class StepEffects<T extends MachineTypes> {
     this.effects.push({ kind: "cancelTimer", name });
   }
 
+  /** Answers a client's request. */
   reply(id: RequestId, response: T["response"]): void {
     this.effects.push({ kind: "reply", id, response });
   }

@@ -59,7 +59,8 @@ const FIELDS: FieldsOf<MachineDefinition<Fields, object>> = {
 };
 
 /**
- * Defines a machine by its initial state and its handlers. A handler changes `turn.state`, and adds effects to `turn`.
+ * Defines the state machine of a process by its initial state and its handlers. A handler changes `turn.state`, and
+ * uses `turn` to send messages, set timers and reply. A crash loses every field that is not `durable`.
  *
  *     const counter = defineMachine({
  *       state: { count: 0 },
@@ -67,7 +68,7 @@ const FIELDS: FieldsOf<MachineDefinition<Fields, object>> = {
  *       request: (turn, _body, id) => turn.reply(id, ++turn.state.count),
  *     });
  *
- * An input without a handler, and a field that the initial state lacks, are errors.
+ * Every input needs a handler, and every field needs an initial value.
  */
 export function defineMachine<State extends object = Unchecked, D extends DeclaredTypes = Record<never, never>>(
   definition: MachineDefinition<State, D>,

@@ -30,7 +30,10 @@ export type ConditionArguments<T extends MachineTypes> = T extends { readonly vi
   ? readonly [view: View]
   : readonly [processes: readonly RunningProcess<T>[], services: Services<T>, history: ClientHistory<T>];
 
-/** A synchronous function that says whether something holds. */
+/**
+ * A synchronous function that says whether something holds. Its arguments are the running processes, the services and
+ * the history of the clients' calls. In a simulation of a cluster, its only argument is a view of the objects.
+ */
 export type Condition<T extends MachineTypes> = (...seen: ConditionArguments<T>) => ConditionResult;
 
 /** A condition, or a function that only calls `expect` or `assert`. A failed assertion counts as `false`. */
@@ -39,11 +42,12 @@ export type ConditionOrAssertion<T extends MachineTypes> = (...seen: ConditionAr
 
 export function always<T>(...none: NoCall): Deferred<T>;
 /**
- * A safety property: an invariant that is checked after every step of every process, and after every answer.
+ * A safety property: the condition must hold after every step of a run.
  *
  *     always("one leader", (nodes) => nodes.filter(({ state }) => state.role === "leader").length <= 1)
  *
- * @param name a few words; `simulate` makes the property's id of them
+ * @param name a few words, which become the property's id in reports
+ * @param holds a {@link Condition}, or a function that calls `expect` or `assert`
  */
 export function always<T extends MachineTypes>(name: string, holds: ConditionOrAssertion<T>): Property<T>;
 export function always<T extends MachineTypes>(
@@ -64,7 +68,7 @@ export function always<T extends MachineTypes>(
 
 export function eventually<T>(...none: NoCall): Deferred<T>;
 /**
- * A liveness property: it must become true after the faults have ended, and stay true.
+ * A liveness property: the condition must become true after the faults have ended, and stay true.
  *
  *     eventually("all agree", (nodes) => new Set(nodes.map(({ state }) => state.value)).size === 1)
  */
@@ -158,8 +162,8 @@ export function watchCondition<T extends MachineTypes>(
 
 export function sometimes<T>(...none: NoCall): Deferred<T>;
 /**
- * A situation that some run must reach. If none does, the simulation has not tested what it was meant to test, and a
- * campaign of default size is undecided.
+ * A situation that at least one run must reach, which shows that the simulation tests what you meant it to test.
+ * Otherwise a campaign of default size is undecided.
  *
  *     sometimes("a transaction aborts", (nodes) => nodes.some(({ state }) => state.aborted > 0))
  *

@@ -30,8 +30,9 @@ import type { ProgramSimulation } from "../programs/program.ts";
 import type { ProgramTypes } from "../programs/sandbox/node/machine.ts";
 import { loadOperators, loadPrograms } from "./products.ts";
 
+// Nobody gives `None`. It makes TypeScript choose an overload before it infers the argument of conditions.
 /**
- * Runs an ordinary Node program, unchanged, on several hosts.
+ * With `program`, it runs an unchanged Node or Go program on several hosts.
  *
  *     simulate("replicas agree", {
  *       program: "./server.ts",
@@ -40,15 +41,14 @@ import { loadOperators, loadPrograms } from "./products.ts";
  *       properties: [eventually("agree", (nodes) => differenceBetween(nodes))],
  *     });
  *
- * @typeParam None never given; it makes TypeScript choose an overload before it infers the argument of conditions
+ * The options are those of {@link ProgramSimulation}.
  */
 export function simulate<None extends never>(
   name: string,
   simulation: ProgramSimulation | None,
 ): SimulationSuite<ProgramTypes>;
 /**
- * Simulates a Kubernetes cluster with kubectl users, and runs an unmodified operator or another program that uses its
- * API.
+ * With `cluster`, it runs an unchanged operator beside a simulated Kubernetes cluster.
  *
  *     simulate<Cluster>("every deployment has a config map", {
  *       cluster: { manifests: "k8s/" },
@@ -61,27 +61,21 @@ export function simulate<None extends never>(
  *       ],
  *     });
  *
- * With `campaign: "faultPoints"`, or without `properties`, it injects a fault at each write of the operator, and checks
- * the built-in properties.
- *
- * @typeParam T always `Cluster`; it lets TypeScript infer the argument of conditions
+ * The options are those of {@link ClusterSimulation}. TypeScript needs the type argument `Cluster`. Without
+ * `properties`, seatrial injects a fault at each write of the operator, and checks its built-in properties.
  */
 export function simulate<T extends OperatorTypes>(name: string, simulation: ClusterSimulation<T>): OperatorSuite;
 /**
- * Runs processes through crashes, partitions and lost messages, and checks their properties. `npx seatrial run FILE`
- * runs all simulations that a file defines.
+ * Defines a suite that runs your state machines under crashes, partitions and lost messages, and checks their
+ * properties. Run it with `npx seatrial run FILE`.
  *
- *     simulate("two-phase commit", {
- *       machines: { coordinator, a: participant, b: participant },
- *       request: (n) => ({ kind: "begin", transaction: `t${n}` }),
- *       properties: [always("atomic", (nodes) => splitOutcome(nodes))],
+ *     simulate("election", {
+ *       machine,
+ *       processes: ["a", "b", "c"],
+ *       properties: [always("one leader", (nodes) => nodes.filter(({ state }) => state.isLeader).length <= 1)],
  *     });
  *
- * The options are those of {@link Simulation} and {@link SeveralMachines}.
- *
- * @typeParam T the types of the machine, which are inferred
- * @param name what is simulated, in a few words
- * @returns the suite, for whoever wants to run it from code
+ * The options are those of {@link Simulation}. For processes with different machines, see {@link SeveralMachines}.
  */
 export function simulate<T extends MachineTypes, M extends Machines = never>(
   name: string,

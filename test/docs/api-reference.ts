@@ -1,7 +1,8 @@
-/** Generates docs/reference/api.md from the named entry points of the package. */
+/** Generates the pages of the API reference from the named entry points of the package. */
 import { readFileSync } from "node:fs";
-import { join, relative } from "node:path";
+import { join, posix, relative } from "node:path";
 import type * as t from "@babel/types";
+import { CORE_NAMES, CORE_PAGE, pageOf } from "./api-pages.ts";
 import {
   type Declaration,
   docOf,
@@ -12,10 +13,10 @@ import {
   resolveName,
   sourceOf,
 } from "./declarations.ts";
-import { renderBlock, renderCode, renderTable, toAnchor } from "./markdown.ts";
+import { renderBlock, renderCode, renderTable } from "./markdown.ts";
 
-/** The exports that follow this comment in an entry point are aliases. */
-const OLD_NAMES_COMMENT = "Names of earlier releases";
+/** A page is written by hand above this line, and generated below it. */
+const MARKER = "<!-- The rest is generated. To rewrite it: UPDATE=1 npx vitest run test/docs/references.test.ts -->";
 
 /** The source file of each named entry point, by the name under which users import it. */
 export function entryPoints(root: string): Map<string, string> {
@@ -27,82 +28,93 @@ export function entryPoints(root: string): Map<string, string> {
   return new Map(names.map((name) => [name, join(root, paths[name][0])]));
 }
 
-export function renderApiReference(root: string): string {
-  const entries = [...entryPoints(root)].map(([name, path]) => ({ name, module: loadModule(path) }));
-  const describedIn = new Map<unknown, string>();
-  const oldNames: string[][] = [];
-  const sections = entries.flatMap(({ name, module }) => {
-    const { current, aliases } = splitExports(module);
-    for (const alias of aliases) oldNames.push([alias.name, alias.localName, name].map(renderCode));
-    return renderEntry(name, current, describedIn, root);
+/** Returns the text of a page: its present introduction, followed by the exports that belong to it. */
+export function renderApiPage(root: string, page: string): string {
+  const [introduction = ""] = readFileSync(join(root, page), "utf8").split(MARKER);
+  const own = listEntries(root).filter((entry) => entry.page === page);
+  const sections = page === CORE_PAGE ? renderCore(own) : renderModules(own, root, page);
+  return `${[introduction.trim(), MARKER, ...sections].filter((part) => part !== "").join("\n\n")}\n`;
+}
+
+/** An export of an entry point, and its place in the reference. */
+interface Entry extends Export {
+  readonly entry: string;
+  readonly page: string;
+  /** The earlier entry point that exports the same thing, and describes it. */
+  readonly describedIn: string | undefined;
+}
+
+/** Lists the exports of all entry points, without the aliases that keep the names of earlier releases working. */
+function listEntries(root: string): Entry[] {
+  const firstEntries = new Map<t.Node, string>();
+  return [...entryPoints(root)].flatMap(([entry, path]) => {
+    const all = listExports(loadModule(path));
+    const isAlias = ({ name, localName }: Export) => name !== localName && all.some((one) => one.name === localName);
+    return all
+      .filter((one) => !isAlias(one))
+      .map((one) => {
+        const declaration = "packageName" in one.target ? undefined : one.target[0]!;
+        const describedIn = declaration && firstEntries.get(declaration.node);
+        if (declaration !== undefined && describedIn === undefined) firstEntries.set(declaration.node, entry);
+        const file = declaration === undefined ? "" : pathOf(declaration.module, root);
+        return {
+          ...one,
+          entry,
+          describedIn,
+          page: pageOf({ name: one.name, entry, file, isRepeated: describedIn !== undefined }),
+        };
+      });
   });
-  const overview = entries.map(({ name, module }) => [`[\`${name}\`](#module-${toAnchor(name)})`, summaryOf(module)]);
-  const parts = [
-    "# API reference",
-    "<!-- Generated from the entry points. To rewrite it: UPDATE=1 npx vitest run test/docs/references.test.ts -->",
-    renderTable(["module", "contents"], overview),
-    "The options of [`simulate`](#function-simulate) are the fields of [`Simulation`](#interface-simulation) for a " +
-      "state machine, [`ProgramSimulation`](#interface-programsimulation) for a Node program, and " +
-      "[`ClusterSimulation`](#interface-clustersimulation) for an operator. A value in square brackets is the default.",
-    ...sections,
-    "## Old names",
-    "These aliases keep code for earlier releases working.",
-    renderTable(["old name", "current name", "module"], oldNames),
-  ];
-  return `${parts.filter((part) => part !== "").join("\n\n")}\n`;
 }
 
-function splitExports(module: Module): { readonly current: Export[]; readonly aliases: Export[] } {
-  const start = module.text.indexOf(`// ${OLD_NAMES_COMMENT}`);
-  const isAlias = ({ statement }: Export) => start >= 0 && statement.start! > start;
-  const all = listExports(module);
-  return { current: all.filter((one) => !isAlias(one)), aliases: all.filter(isAlias) };
+function renderCore(entries: readonly Entry[]): string[] {
+  return CORE_NAMES.flatMap((name) => {
+    const { target } = entries.find((entry) => entry.name === name)!;
+    return renderExport(name, target as readonly Declaration[], /^[a-z]/.test(name) ? "##" : "###");
+  });
 }
 
-/** The first paragraph of the comment that opens a file. */
-function summaryOf({ text }: Module): string {
-  const comment = /^\/\*\*([\s\S]*?)\*\//.exec(text)?.[1] ?? "";
-  const [first] = comment.replace(/^ *\* ?/gm, "").split("\n\n");
-  return first!.trim().replace(/^(The package )?`seatrial[^`]*`: /, "");
-}
-
-/** @param describedIn the entry point under which each declaration has been described so far */
-function renderEntry(entry: string, all: readonly Export[], describedIn: Map<unknown, string>, root: string): string[] {
-  const sections: string[] = [];
-  /** Names without a section here, by the sentence that introduces them. */
-  const lists = new Map<string, string[]>();
-  const list = (label: string, name: string) => lists.set(label, [...(lists.get(label) ?? []), renderCode(name)]);
-  for (const { name, target, statement } of all) {
-    if ("packageName" in target) list(`From the package \`${target.packageName}\``, name);
-    else if (describedIn.has(target[0]!.node)) list(`The same as in \`${describedIn.get(target[0]!.node)}\``, name);
-    else if (statement.type === "ExportAllDeclaration" && statement.exportKind === "type")
-      list(`Types of ${sourceLink(target[0]!.module, root)}`, name);
-    else {
-      describedIn.set(target[0]!.node, entry);
-      sections.push(...renderExport(name, target));
+function renderModules(entries: readonly Entry[], root: string, page: string): string[] {
+  return [...new Set(entries.map(({ entry }) => entry))].flatMap((module) => {
+    const sections: string[] = [];
+    /** Names without a section here, by the sentence that introduces them. */
+    const lists = new Map<string, string[]>();
+    const list = (label: string, name: string) => lists.set(label, [...(lists.get(label) ?? []), renderCode(name)]);
+    for (const { name, target, statement, describedIn } of entries.filter(({ entry }) => entry === module)) {
+      if ("packageName" in target) list(`From the package \`${target.packageName}\``, name);
+      else if (describedIn !== undefined) list(`The same as in \`${describedIn}\``, name);
+      else if (statement.type === "ExportAllDeclaration" && statement.exportKind === "type")
+        list(`Types of ${sourceLink(pathOf(target[0]!.module, root), page)}`, name);
+      else sections.push(...renderExport(name, target, "###"));
     }
-  }
-  const listed = [...lists].map(([label, names]) => `- ${label}: ${names.join(", ")}.`);
-  return [`## Module ${entry}`, listed.join("\n"), ...sections];
+    const listed = [...lists].map(([label, names]) => `- ${label}: ${names.join(", ")}.`);
+    return [`## Module ${module}`, listed.join("\n"), ...sections];
+  });
 }
 
-function sourceLink({ path }: Module, root: string): string {
-  const name = relative(root, path).replaceAll("\\", "/");
-  return `[\`${name}\`](../../${name})`;
+function pathOf({ path }: Module, root: string): string {
+  return relative(root, path).replaceAll("\\", "/");
 }
 
-function renderExport(name: string, declarations: readonly Declaration[]): string[] {
+function sourceLink(file: string, page: string): string {
+  return `[\`${file}\`](${posix.relative(posix.dirname(page), file)})`;
+}
+
+function renderExport(name: string, declarations: readonly Declaration[], level: "##" | "###"): string[] {
   // Users can call neither the implementation of overloads, nor an overload that only guides inference.
   const hasOverloads = declarations.some(({ node }) => node.type === "TSDeclareFunction");
   const visible = declarations
     .filter(({ node }) => !hasOverloads || node.type !== "FunctionDeclaration")
     .filter(({ module, node }) => !sourceOf(module, node).includes(": NoCall)"));
-  const parts = visible.flatMap((declaration) => [
-    renderBlock("ts", signatureOf(declaration)),
+  // TypeScript needs the general overload last, but a reader needs it first.
+  const last = visible.at(-1)!;
+  const ordered = hasOverloads && docOf(last.statement) !== "" ? [last, ...visible.slice(0, -1)] : visible;
+  const parts = ordered.flatMap((declaration) => [
     renderDoc(docOf(declaration.statement)),
+    renderBlock("ts", signatureOf(declaration).replace(/^ *\/\/ biome-ignore.*\n/gm, "")),
     renderMembers(declaration),
   ]);
-  return [`### ${KINDS[visible[0]!.node.type] ?? "const"} ${name}`, ...parts];
+  return [`${level} ${KINDS[last.node.type] ?? "const"} ${name}`, ...parts];
 }
 
 const KINDS: Partial<Record<t.Node["type"], string>> = {
@@ -129,7 +141,8 @@ function headOf(module: Module, node: t.Node): string {
 }
 
 function renderMembers(declaration: Declaration): string {
-  const rows = membersOf(declaration).map(({ module, node }) => {
+  const visible = membersOf(declaration).filter(({ node }) => !/@internal|^@deprecated/.test(docOf(node)));
+  const rows = visible.map(({ module, node }) => {
     const head = headOf(module, node).replace(/\/\*[\s\S]*?\*\/|^(declare )?(readonly )?/g, "");
     const oneLine = head.replace(/\(\s+/g, "(").replace(/,\s+\)/g, ")");
     return [
@@ -153,7 +166,7 @@ function membersOf({ module, node }: Declaration): Member[] {
   if (node.type !== "ClassDeclaration" && node.type !== "TSInterfaceDeclaration") return [];
   const own = node.body.body.flatMap((member): Member[] => {
     const isPrivate = member.type.startsWith("ClassPrivate") || ("accessibility" in member && member.accessibility);
-    if (isPrivate || member.type === "StaticBlock" || docOf(member).includes("@internal")) return [];
+    if (isPrivate || member.type === "StaticBlock") return [];
     return [{ name: "key" in member ? sourceOf(module, member.key) : "", module, node: member }];
   });
   const bases = node.type === "ClassDeclaration" ? [node.superClass] : node.extends?.map((one) => one.expression);

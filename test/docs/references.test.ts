@@ -5,15 +5,16 @@ import { pathToFileURL } from "node:url";
 import { expect, test } from "vitest";
 import { createProgram } from "../../src/cli/program.ts";
 import { PROJECT_ROOT } from "../../src/runner/loader/project.ts";
-import { entryPoints, renderApiReference } from "./api-reference.ts";
+import { API_PAGES } from "./api-pages.ts";
+import { entryPoints, renderApiPage } from "./api-reference.ts";
 import { renderCliReference } from "./cli-reference.ts";
 import { listExports, loadModule } from "./declarations.ts";
 import { renderObligationReference } from "./obligation-reference.ts";
 
-test.each([
+test.each<readonly [string, () => string]>([
   ["docs/reference/cli.md", () => renderCliReference(createProgram())],
   ["docs/reference/obligations.md", renderObligationReference],
-  ["docs/reference/api.md", () => renderApiReference(PROJECT_ROOT)],
+  ...API_PAGES.map((page) => [page, () => renderApiPage(PROJECT_ROOT, page)] as const),
 ])("%s is up to date (UPDATE=1 rewrites it)", (file, render) => {
   const path = join(PROJECT_ROOT, file);
   if (process.env["UPDATE"] === "1") writeFileSync(path, render());

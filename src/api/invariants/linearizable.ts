@@ -38,19 +38,19 @@ const CALLS_SHOWN = 8;
 
 export function linearizable<T>(...none: NoCall): Deferred<T>;
 /**
- * A safety property: the calls of all clients can be put into one order that respects time, and in which the model
- * gives every answer (Herlihy and Wing 1990). It is checked at the end of a run.
+ * A safety property: the clients' calls are linearizable (Herlihy and Wing 1990). Each call seems to take effect at one
+ * moment between its request and its answer.
  *
  *     linearizable(registerModel, ({ request, answer }) =>
  *       request.method === "PUT" ? { kind: "write", value: request.body } : { kind: "read", value: answer?.body })
  *
- * A call without an answer, or with a status from 500, may take effect at any later time or never. Its `answer` is
- * undefined here, and the model must then allow every result. A call with the status 404, 409 or 412 must fit the state,
- * and changes nothing. Other failed calls are left out, such as those that a machine has answered with `turn.refuse`.
- * To leave out any other call, return `undefined` for it.
+ * A call without an answer, or with an HTTP status from 500, may take effect later or never, and its `answer` is
+ * undefined. A call with the status 404, 409 or 412 must fit the state, and changes nothing. Other failed or refused
+ * calls are left out.
  *
- * @typeParam Given inferred; it keeps the literal types of the operations, such as their `kind`
- * @param operationOf a function of a call, or `{ operation: FUNCTION }` for the operations that clients have recorded
+ * @param model the correct behaviour for one client, such as `registerModel` or `kvModel`
+ * @param operationOf turns a call into an operation of the model, or returns undefined to leave it out. For operations
+ * that clients have recorded, pass `{ operation: FUNCTION }`.
  */
 export function linearizable<T extends MachineTypes, State, Op, const Given extends OperationFor<Op>>(
   model: Model<State, Op>,

@@ -30,6 +30,7 @@ export class ProcessTurn<T extends MachineTypes> extends Turn<T> {
   readonly #rules: TurnRules;
   #savedWithDurable: Fields | undefined;
 
+  /** @internal Only `defineMachine` creates turns. */
   constructor(clock: ClockReading, state: T["state"], rules: TurnRules) {
     super(clock, state);
     this.#rules = rules;
@@ -122,11 +123,13 @@ export class ProcessTurn<T extends MachineTypes> extends Turn<T> {
     return copyValue(record as Fields);
   }
 
+  /** Starts or restarts a timer, which fires once after a random delay between the two limits, in microseconds. */
   override setTimer(name: string, minUs: number, maxUs: number = minUs): void {
     this.#rules.checkTimer(name);
     super.setTimer(name, minUs, maxUs);
   }
 
+  /** Stops a timer if it is running. */
   override cancelTimer(name: string): void {
     this.#rules.checkTimer(name);
     super.cancelTimer(name);

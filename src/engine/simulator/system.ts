@@ -94,9 +94,14 @@ export interface System<T extends MachineTypes> {
     which: number | PausedPlaces,
     id: number,
   ): Readonly<Record<"begin" | "end", T["message"]>> | null;
-  /** Returns the lines that a program has printed in the step that led to a state. Faults can wait for them. */
+  /**
+   * @internal Returns the lines that a program has printed in the step that led to a state. Faults can wait for them.
+   */
   printedLines?(state: T["state"]): readonly string[] | undefined;
-  /** Returns the kind of fault that has affected a call, if a write or a message of a process to itself shows that. */
+  /**
+   * @internal Returns the kind of fault that has affected a call, if a write or a message of a process to itself shows
+   * that.
+   */
   faultShownBy?(effect: Effect<T>): "fullDisk" | "diskError" | "pause" | undefined;
   /**
    * Whether a process can still receive and send this message while its fsync hangs. All other inputs and effects wait,
@@ -119,20 +124,26 @@ export interface System<T extends MachineTypes> {
    * group by name, as they can a detail.
    */
   messageGroup?(message: T["message"]): string | null;
-  /** A replacer for JSON.stringify that hides what traces must not show, such as secrets. */
+  /** @internal A replacer for JSON.stringify that hides what traces must not show, such as secrets. */
   concealed?(this: void, key: string, value: unknown): unknown;
-  /** Finds and hides the secret values of scenarios, so that reports, pages and replay commands do not show them. */
+  /**
+   * @internal Finds and hides the secret values of scenarios, so that reports, pages and replay commands do not show
+   * them.
+   */
   readonly secrets?: Secrets;
   /**
    * The modules that add a tab to the HTML page of a run, as absolute paths or paths from seatrial's own folder. Each
    * module exports a `PageExtension` as its default. Defaults to the tab for Raft, which shows only if there are members.
    */
   readonly pageTabs?: readonly string[];
-  /** Starts to record the calls of the machines, before a run. Only users' machines have an audit. */
+  /** @internal Starts to record the calls of the machines, before a run. Only users' machines have an audit. */
   beginAudit?(): Audit;
-  /** Lets the machines reuse the first boots of other systems that got the same map. The caller never reads it. */
+  /**
+   * @internal Lets the machines reuse the first boots of other systems that got the same map. The caller never reads
+   * it.
+   */
   shareBoots?(boots: Map<ProcessId, unknown>): void;
-  /** Hands the choices within steps to a world or a search. Only users' machines have choices. */
+  /** @internal Hands the choices within steps to a world or a search. Only users' machines have choices. */
   pickWith?(picker: Picker): void;
   /** Returns a 32-bit hash of a message's content, for the trace hash. */
   digestMessage(message: T["message"]): number;

@@ -10,13 +10,19 @@ import type { Profile } from "./profile.ts";
 export interface DeclaredObligations {
   /** Further things that must happen for a pass, each with a count of 0. */
   readonly obligations?: ObligationCounts;
-  /** The kinds of fault that the user has asked for by name. One that cannot be injected leaves a campaign undecided. */
+  /**
+   * @internal The kinds of fault that the user has asked for by name. One that cannot be injected leaves a campaign
+   * undecided.
+   */
   readonly listedFaults?: readonly Fault["kind"][];
-  /** Whether the user has said that processes may stay down. A campaign in which none does is undecided. */
+  /** @internal Whether the user has said that processes may stay down. A campaign in which none does is undecided. */
   readonly mayStayDown?: boolean;
-  /** The usual parts of a test that the suite's options leave out, such as `requests`. A pass names them. */
+  /** @internal The usual parts of a test that the suite's options leave out, such as `requests`. A pass names them. */
   readonly leftOut?: readonly string[];
-  /** Returns the timers of the system that are too long for its generated runs. A pass says that it lacks them. */
+  /**
+   * @internal Returns the timers of the system that are too long for its generated runs. A pass says that it lacks
+   * them.
+   */
   missedTimers?(profile: Profile): readonly MissedTimer[];
 }
 
@@ -41,14 +47,24 @@ export interface ReportHooks<T extends MachineTypes, S> {
   overviews?(): readonly OverviewRecorder<T>[];
   /** Returns sentences to show beside the verdict, about what this run, or every generated run, cannot cover. */
   remarks?(scenario: S): readonly string[];
-  /** A sentence about the kind of campaign, for a suite that has several kinds. Reports show it beside the verdict. */
+  /**
+   * @internal A sentence about the kind of campaign, for a suite that has several kinds. Reports show it beside the
+   * verdict.
+   */
   readonly campaign?: string;
-  /** Counts what the suite tries, by plural nouns such as `processes`. A lower count fails against a baseline. */
+  /**
+   * @internal Counts what the suite tries, by plural nouns such as `processes`. A lower count fails against a baseline.
+   */
   breadth?(): Readonly<Record<string, number>>;
-  /** For each service that has several implementations, the one in use, keyed by host. Recorded in results. */
+  /**
+   * @internal For each service that has several implementations, the one in use, keyed by host. Recorded in results.
+   */
   readonly engines?: Readonly<Record<ProcessId, string>>;
   /** The SHA-256 of each Go program's module, by its main package. Results and failure files record it. */
   readonly binaries?: Readonly<Record<string, string>>;
-  /** Describes the input that changes whenever the suite is loaded, or returns null. A replay asks if its run differs. */
+  /**
+   * @internal Describes the input that changes whenever the suite is loaded, or returns null. A replay asks if its run
+   * differs.
+   */
   describeVaryingInput?(): string | null;
 }

@@ -20,8 +20,8 @@ export interface ConvergenceHooks<T extends MachineTypes, S> {
    */
   excuse(world: World<T>): string | null;
   /**
-   * Called when a liveness property is still pending at its time limit, with the number of earlier extensions. After a
-   * wait, the time limit begins again. Null lets the violation stand.
+   * @internal Called when a liveness property is still pending at its time limit, with the number of earlier
+   * extensions. After a wait, the time limit begins again. Null lets the violation stand.
    */
   extendWait?(
     world: World<T>,
@@ -37,11 +37,15 @@ export interface RunHooks<T extends MachineTypes, S> {
    */
   clients?(world: World<T>, scenario: S): RunClients<T>;
   /**
-   * Whether the suite's clients are async functions. If so, `arbitrary` and each run must be called outside a promise
-   * job (microtask), for example in a `setImmediate` callback. Only there can a synchronous run settle promises.
+   * @internal Whether the suite's clients are async functions. If so, `arbitrary` and each run must be called outside a
+   * promise job (microtask), for example in a `setImmediate` callback. Only there can a synchronous run settle
+   * promises.
    */
   readonly hasAsyncClients?: boolean;
-  /** Whether the first runs of a campaign, scenario files and counterexamples run with {@link System.beginAudit}. */
+  /**
+   * @internal Whether the first runs of a campaign, scenario files and counterexamples run with
+   * {@link System.beginAudit}.
+   */
   readonly isAudited?: boolean;
   /**
    * Returns the ids of the other properties that a violation can break. A campaign goes on to check the rest. With

@@ -29,7 +29,7 @@ export interface SearchHooks<T extends MachineTypes, Op extends Operation, S> {
   /** The bounds that `verify` uses unless it is given others. Without any, it widens its bounds until its time is up. */
   readonly bounds?: readonly Partial<Bounds>[];
   /**
-   * For a suite that enumerates faults: returns the plan that determines the runs of a campaign, instead of
+   * @internal For a suite that enumerates faults: returns the plan that determines the runs of a campaign, instead of
    * `arbitrary`. Called for each run.
    *
    * @param run the number of the current run; the plan may omit what only later runs need. Defaults to the profile's
@@ -37,8 +37,8 @@ export interface SearchHooks<T extends MachineTypes, Op extends Operation, S> {
    */
   planFaults?(seed: number, profile: Profile, given?: readonly unknown[], run?: number): FaultPlan<S>;
   /**
-   * Gives the suite a cache that the worker threads of a campaign share, or takes it away with null. A value must depend
-   * only on its key, and survive `structuredClone`. `compute` must not use the cache.
+   * @internal Gives the suite a cache that the worker threads of a campaign share, or takes it away with null. A value
+   * must depend only on its key, and survive `structuredClone`. `compute` must not use the cache.
    */
   useSharedCache?(cache: { get<Value>(key: string, compute: () => Value): Value } | null): void;
   /** @deprecated No search calls this function. */

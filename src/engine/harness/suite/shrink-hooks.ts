@@ -6,9 +6,11 @@ export interface ShrinkHooks<Op, S> {
   simplifyOperation?(operation: Op): Iterable<Op>;
   /** Further ways to shrink scenarios, for a suite whose runs are expensive or whose scenarios carry documents. */
   readonly shrinkHints?: ShrinkHints<S> | undefined;
-  /** The time limit and the first steps of shrinking, for a suite whose runs take seconds. */
+  /** @internal The time limit and the first steps of shrinking, for a suite whose runs take seconds. */
   readonly slowShrinking?: SlowShrinking<S>;
-  /** The features of all generated runs. A correct system may rely on them, so a shrunk scenario keeps them. */
+  /**
+   * @internal The features of all generated runs. A correct system may rely on them, so a shrunk scenario keeps them.
+   */
   readonly shrinkLimits?: {
     /** The shortest fault phase. A system can use the rest of it to converge. */
     readonly chaosMs: number;

@@ -44,7 +44,7 @@ export interface Suite<
   readonly schema: Schema.ConstraintDecoder<unknown> & { readonly Type: S };
   readonly profiles: Readonly<Record<string, Profile>>;
   readonly properties: readonly Property<T>[];
-  /** For a suite whose runs have inputs that its generated scenarios lack. */
+  /** @internal For a suite whose runs have inputs that its generated scenarios lack. */
   readonly inputs?: InputRecorder<Scenario, AnySuite>;
   /**
    * Generates scenarios.
