@@ -32,6 +32,7 @@ for (const options of [["--emitDeclarationOnly"], ["--declaration", "false", "--
   if (status !== 0) process.exit(status ?? 1);
 }
 
+(await import("./compact.mjs")).compactModules(`${top}dist/`);
 await (await import("./bundle-serve.mjs")).bundleServe(`${top}dist/src/cli/commands/serve.js`);
 
 // The condition of this import chooses whether programs and operators are loaded on demand.

@@ -6,6 +6,9 @@ import { build } from "esbuild";
 /** These stay modules of their own: the program compares errors with the class of one, and the other knows its place. */
 const SHARED = /[/\\]loader[/\\](usage-error|project)\.js$/;
 
+/** These libraries come as one large file each, which would load no sooner from the bundle. */
+const LARGE_LIBRARIES = ["asn1js", "js-yaml", "json-p3", "pkijs", "re2js"];
+
 /**
  * Replaces the module of the command, and writes the licences of the libraries in it beside it.
  *
@@ -19,11 +22,13 @@ export async function bundleServe(entry) {
     absWorkingDir: dirname(entry),
     allowOverwrite: true,
     bundle: true,
+    external: LARGE_LIBRARIES,
     metafile: true,
     format: "esm",
     platform: "node",
     target: "node20",
-    minifyWhitespace: true,
+    // For a stack with names, replay the recording: `replay` uses the separate modules.
+    minify: true,
     lineLimit: 200,
     legalComments: "none",
     banner: {

@@ -69,18 +69,20 @@ export function hashSeatrial(root: string): string {
   return createHash("sha256").update(ofSrc).update(hashFiles(root, others)).digest("hex").slice(0, 12);
 }
 
+/** A text edit must change a file that its suite uses, and no suite uses these folders. */
+const OUTSIDE_SUITES = /^src\/(cli|init|runner|kubernetes\/(check|play|schedule))\//;
+
 /** Writes the archive of `src` and its hash for the package in `top`. The build calls it. */
 export function archiveSources(top: string): void {
   const root = resolve(top);
   const files = sourcesIn(root, "src");
   writeFileSync(join(root, ARCHIVE_HASH), hashFiles(root, files));
-  // An edit must change a file that its suite uses, and no suite uses these.
   const paths = files
     .map((file) => pathFrom(root, file))
-    .filter((path) => !/^src\/(cli|init|runner)\/|\.tsx$/.test(path));
+    .filter((path) => path.endsWith(".ts") && !OUTSIDE_SUITES.test(path));
   const texts = Object.fromEntries(paths.map((path) => [path, readFileSync(join(root, path), "utf8")]));
   const { brotliCompressSync, constants } = process.getBuiltinModule("node:zlib");
-  const params = { [constants.BROTLI_PARAM_QUALITY]: 7 };
+  const params = { [constants.BROTLI_PARAM_QUALITY]: 9, [constants.BROTLI_PARAM_LGWIN]: 24 };
   writeFileSync(join(root, SOURCE_ARCHIVE), brotliCompressSync(JSON.stringify(texts), { params }));
 }
 
