@@ -1,6 +1,7 @@
+import { join } from "node:path";
 import { expect, test } from "vitest";
 import { PROJECT_ROOT } from "../loader/project.ts";
-import { patchOf } from "./catalogue.ts";
+import { editedFile, patchOf } from "./catalogue.ts";
 
 const document = {
   reject([{ message }]: [{ message: string }]) {
@@ -19,4 +20,17 @@ test("an edit whose text is gone is refused by name", () => {
   expect(() => patchOf("bug U01", [edit("no such text")], [PROJECT_ROOT], document)).toThrow(
     /bug U01.*models\/machinery\/types\/core\.ts/,
   );
+});
+
+test.each([
+  ["src/raft/suites/raft/suite.ts", "src/raft-suites/raft/suite.ts"],
+  ["src/raft/etcd/raft-config.ts", "src/raft-suites/members/raft-config.ts"],
+  ["src/etcd/suite.ts", "src/real-etcd/suite.ts"],
+])("an edit of %s follows its renamed folder", (file, current) => {
+  expect(editedFile(file, [PROJECT_ROOT])).toBe(join(PROJECT_ROOT, current));
+});
+
+test("an edit of a private file that is gone is refused by name", () => {
+  const edits = [{ file: "src/raft/suites/gone.ts", find: "a", replace: "b" }];
+  expect(() => patchOf("bug U01", edits, [PROJECT_ROOT], document)).toThrow("not src/raft/suites/gone.ts");
 });

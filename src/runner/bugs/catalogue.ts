@@ -8,7 +8,7 @@ import { didYouMean } from "../../engine/narration/nearest.ts";
 import { displayPath } from "../../os/files.ts";
 import { filesIn } from "../loader/corpus.ts";
 import { readDocument, type SourceDocument } from "../loader/document.ts";
-import { RELEASED } from "../loader/hooks/compat.mjs";
+import { currentPathOf } from "../loader/hooks/compat.mjs";
 import { archivedSource, libraryRoots, PROJECT_ROOT, readSource } from "../loader/project.ts";
 import { UsageError } from "../loader/usage-error.ts";
 import type { PatchedBug } from "../tasks/attribution.ts";
@@ -117,7 +117,7 @@ export function patchOf(
 export function editedFile(file: string, roots: readonly string[]): string | undefined {
   if (isAbsolute(file) || file.split("/").includes("..")) return undefined;
   // A file of seatrial may have moved since the edit was written.
-  const [moved = file] = Object.keys(RELEASED.get(file) ?? {});
+  const moved = currentPathOf(file);
   return roots
     .flatMap((root) => [join(root, file), join(root, moved)])
     .find((path) => existsSync(path) || archivedSource(path) !== undefined);

@@ -22,6 +22,24 @@ export const RELEASED = new Map(
   Object.entries(JSON.parse(readFileSync(new URL("src/compat/compat.json", TOP), "utf8"))),
 );
 
+/** The folders that a release had and that are now renamed, each with its current name. Their files are private. */
+const RENAMED_FOLDERS = Object.entries({
+  "src/etcd/": "src/real-etcd/",
+  "src/raft/etcd/": "src/raft-suites/members/",
+  "src/raft/suites/": "src/raft-suites/",
+});
+
+/**
+ * Returns the path to which a file of an earlier release has moved, or `path` itself if no move is known.
+ *
+ * @param {string} path
+ */
+export function currentPathOf(path) {
+  const [moved] = Object.keys(RELEASED.get(path) ?? {});
+  const renamed = RENAMED_FOLDERS.find(([old]) => path.startsWith(old));
+  return moved ?? (renamed === undefined ? path : path.replace(...renamed));
+}
+
 /**
  * Returns the source of the compatibility module for an import path of an earlier release.
  *
