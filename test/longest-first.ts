@@ -13,6 +13,7 @@ const LONGEST = [
   "test/faults/pairs",
   "src/cli/commands/run-examples",
   "test/go-examples",
+  "test/package/stored-files",
   "test/package/released-files",
   "src/cli/commands/verify",
   "src/cli/commands/bugs",

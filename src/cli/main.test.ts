@@ -80,6 +80,21 @@ test("--help prints examples, and ends with status 0", async () => {
   for (const { name } of REPORTERS) expect(output).toContain(`--${name} <file>`);
 });
 
+test("--help begins with the main commands and options, and hides the flags of old scripts", async () => {
+  const namesBelow = (help: string, heading: string) =>
+    help
+      .split(`${heading}\n`)[1]!
+      .split("\n\n")[0]!
+      .match(/(?<=^ {2})\S+/gm)!
+      .join(" ");
+  expect(namesBelow(await outputOf(["--help"]), "Main commands:")).toBe("run replay report verify init");
+  const help = await outputOf(["run", "--help"]);
+  expect(namesBelow(help, "Main options:")).toBe(
+    "--seed --runs --time --profile --bail --base --shard --coverage --html --json --junit --markdown",
+  );
+  expect(help).not.toMatch(/--guided|--search-corpus/);
+});
+
 longTest("list prints suites and kinds of fault, as text and as JSON", async () => {
   const output = await outputOf(["list", "counter", ...SUITES]);
   expect(output).toContain("counter: Counters that are copied to each other");

@@ -1,0 +1,133 @@
+/**
+ * Opens the files of the releases after 366bd7d with today's package. Each release wrote the JSON files and the saved
+ * scenarios in its folder of `testdata`, from the other files. For a new release, add a folder, and rows to the tables.
+ */
+import { cpSync } from "node:fs";
+import { beforeAll, expect, test } from "vitest";
+import { InstalledProject } from "../package.ts";
+
+const TALLY = "0d0f7a5e/tally.simulation.ts";
+const STOCK = "043153c9/stock.simulation.mjs";
+const RELEASES = ["0d0f7a5e", "b762459c", "043153c9"];
+
+let project: InstalledProject;
+
+/** Runs a command, whose arguments have no spaces. */
+function seatrial(command: string) {
+  const { status, stdout, stderr } = project.seatrial(command.split(" "));
+  return { status, output: stdout + stderr };
+}
+
+const ending = (status: number, text: string) => ({ status, output: expect.stringContaining(text) });
+const readJson = (file: string) => JSON.parse(project.read(file));
+
+beforeAll(async () => {
+  project = await InstalledProject.create(["fengari", "@msgpack/msgpack"]);
+  cpSync(new URL("testdata", import.meta.url), project.path, { recursive: true });
+  for (const folder of ["0d0f7a5e/bugs", "043153c9/bugs"])
+    cpSync(project.at(folder), project.at("scenarios/bugs"), { recursive: true });
+  cpSync(project.at("b762459c/six.yaml"), project.at("scenarios/counter/six.yaml"));
+});
+
+test.each([
+  ["a state machine", "0d0f7a5e/failures/counter.json"],
+  ["a program", "0d0f7a5e/failures/visits.json"],
+  ["a user's seeded bug", `0d0f7a5e/failures/U02.json --suites ${TALLY}`],
+  ["`verify`", "b762459c/failures/script.json"],
+  ["a simulation in YAML", "b762459c/failures/table.json"],
+  ["a machine with generated requests", "043153c9/failures/sale.json"],
+  ["`verify` with generated requests", "043153c9/failures/script.json"],
+  ["a simulation in YAML", "043153c9/failures/table.json"],
+])("the failure file of %s replays exactly: %s", (_, args) => {
+  const { traceHash } = readJson(args.split(" ")[0]!);
+  expect(seatrial(`replay ${args}`)).toEqual(ending(1, `hash ${traceHash}`));
+});
+
+test.each([
+  ["0d0f7a5e/saved.yaml", "0d0f7a5e/failures/counter.json"],
+  ["b762459c/script.yaml", "b762459c/failures/script.json"],
+  ["043153c9/saved.yaml", "043153c9/failures/sale.json"],
+])("the saved regression test %s finds its module, and still fails", (file, failure) => {
+  expect(seatrial(`replay ${file}`)).toEqual(ending(1, `hash ${readJson(failure).traceHash}`));
+});
+
+test.each(["0d0f7a5e", "b762459c"])("%s's failure of a built-in seeded bug violates the same property", (release) => {
+  expect(seatrial(`replay ${release}/failures/B01.json`)).toEqual(ending(1, "VIOLATED raft/election-safety"));
+});
+
+test("the failure file of a seeded bug replays, although the bug edits a folder that is now renamed", () => {
+  const replayed = seatrial("replay 043153c9/failures/U04.json");
+  expect(replayed).toEqual(ending(1, "VIOLATED raft/votes-are-answered"));
+  expect(replayed.output).toContain("The edit applies.");
+});
+
+test.each([
+  ["--inline", "0d0f7a5e/result.json", 0],
+  ["--inline", "0d0f7a5e/result.json", 1],
+  ["--inline", "b762459c/verified.json", 0],
+  ["--edits", "b762459c/edited.json", 0],
+  ["--inline", "043153c9/result.json", 0],
+  ["--edits", "043153c9/edited.json", 0],
+])("a command with %s in %s passes its --check, and replays exactly (%i)", (option, file, index) => {
+  const pattern = new RegExp(`(?<="npx seatrial )replay [^"]*${option} [^"]*--check [^"]*`, "g");
+  const commands = [...new Set(project.read(file).match(pattern))];
+  expect(seatrial(commands[index]!)).toEqual(ending(1, "This is the scenario of the report, and its run is the same."));
+});
+
+test.each([...RELEASES.map((release) => `${release}/result.json`), "b762459c/verified.json"])(
+  "%s opens, and keeps its verdict and its fields",
+  (file) => {
+    const { status, stdout } = project.seatrial(["report", file, "--format", "json", "--exit-code"]);
+    expect(status).toBe(1);
+    expect(JSON.parse(stdout)).toMatchObject(readJson(file));
+  },
+);
+
+test.each([
+  ["0d0f7a5e/result.json", "72362242ac899f50"],
+  ["0d0f7a5e/part-1.json 0d0f7a5e/part-2.json --exit-code", "50c662858518b11d"],
+  ["b762459c/part-1.json b762459c/part-2.json --exit-code", "50c662858518b11d"],
+  ["043153c9/part-1.json 043153c9/part-2.json --exit-code", "2a493a1118440057"],
+])("`report %s` shows the hash of the whole campaign", (args, hash) => {
+  expect(seatrial(`report ${args}`)).toEqual(ending(0, hash));
+});
+
+test("the scenarios of a search corpus all run, and its file stays as it is", () => {
+  const before = project.read("0d0f7a5e/search/tally.json");
+  const options = "--runs 1 --seed 2 --workers 1 --no-corpus --json searched.json";
+  const { status, output } = seatrial(`run ${TALLY} --search-corpus 0d0f7a5e/search ${options}`);
+  expect([status, output]).toEqual([0, expect.not.stringContaining("skipped")]);
+  expect(readJson("searched.json").suites[0].corpus).toBe(JSON.parse(before).scenarios.length);
+  expect(project.read("0d0f7a5e/search/tally.json")).toBe(before);
+});
+
+test.each([
+  [`B01 U02 --suites ${TALLY} --counterexamples 0d0f7a5e/counterexamples.json`, "2 of 2"],
+  [`U02 --suites ${TALLY} --recorded 0d0f7a5e/recorded.json`, "1 of 1"],
+  [`U03 U04 --suites ${STOCK} --counterexamples 043153c9/counterexamples.json`, "2 of 2"],
+])("`bugs %s` finds its bugs by the stored runs", (args, count) => {
+  expect(seatrial(`bugs ${args} --no-shrink --workers 1`)).toEqual(ending(0, `Found by the recorded run: ${count}`));
+});
+
+test("a user's known finding explains its violation", () => {
+  const { output } = seatrial("replay b762459c/failures/script.json --findings b762459c/finding.yaml");
+  expect(output).toContain("The counter has no limit");
+});
+
+test("`mutate` takes an earlier report as its baseline, and kills its mutant again", () => {
+  const options = "--runs 20 --workers 1 --no-shrink --baseline 043153c9/mutants.json";
+  expect(seatrial(`mutate stock --suites ${STOCK} ${options}`)).toEqual(ending(0, "1 mutant killed again"));
+});
+
+test.each(RELEASES)("`check` accepts the failure that the baseline of %s has", (release) => {
+  const options = `--incidents node-lost,rollout --workers 1 --baseline ${release}/baseline.json`;
+  expect(seatrial(`check k8s ${options}`).status).toBe(0);
+});
+
+test.each([
+  ["0d0f7a5e", "HOLDS"],
+  ["b762459c", "HOLDS"],
+  ["043153c9", "hash 461de47b83b04655"],
+])("%s's recording of `serve` replays", (release, text) => {
+  expect(seatrial(`replay ${release}/served.json`)).toEqual(ending(0, text));
+});
