@@ -7,7 +7,8 @@ import type { ClusterSimulation } from "../src/kubernetes/operators/cluster/suit
 
 const testdata = (name: string) => new URL(`../src/kubernetes/operators/campaign/testdata/${name}`, import.meta.url);
 export const widget = { apiVersion: "example.com/v1", kind: "Widget", metadata: { name: "a" }, spec: { replicas: 1 } };
-export const [create, remove] = [{ create: widget }, { delete: "a" }];
+export const create = { create: widget };
+export const remove = { delete: "a" };
 export const manifests = testdata("manifests.yaml");
 let count = 0;
 

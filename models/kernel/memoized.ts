@@ -17,7 +17,10 @@ export function memoized<Argument extends object, Result extends NonNullable<unk
   let results = new WeakMap<Argument, Result>();
   let seen = epoch;
   return (argument) => {
-    if (seen !== epoch) [results, seen] = [new WeakMap(), epoch];
+    if (seen !== epoch) {
+      results = new WeakMap();
+      seen = epoch;
+    }
     let result = results.get(argument);
     if (result === undefined) {
       result = compute(argument);

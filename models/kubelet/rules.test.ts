@@ -30,7 +30,9 @@ const again = (name: string, exitCode: number): ContainerStatus => ({
 });
 
 describe("getPhase (pkg/kubelet/kubelet_pods_test.go, TestPodPhaseWithRestart*)", () => {
-  const [Always, OnFailure, Never] = ["Always", "OnFailure", "Never"] as const;
+  const Always = "Always";
+  const OnFailure = "OnFailure";
+  const Never = "Never";
   test.each([
     ["waiting", Always, [], "Pending"],
     ["all running", Always, [running("a"), running("b")], "Running"],

@@ -29,8 +29,10 @@ export function generateStatus(turn: KubeletTurn, worker: PodWorker): Generated 
     initContainers === undefined ? [] : containerStatuses(turn, worker, initContainers, before.initContainerStatuses);
   let mains = containerStatuses(turn, worker, pod.spec.containers, before.containerStatuses);
   const wanted = wantedPhase(turn, worker, before, mains, inits);
-  if (isOver && hasAnyStarted(mains)) [mains, inits] = [endedStatuses(mains), endedStatuses(inits)];
-  else if (isOver) inits = endedInitStatuses(inits);
+  if (isOver && hasAnyStarted(mains)) {
+    mains = endedStatuses(mains);
+    inits = endedStatuses(inits);
+  } else if (isOver) inits = endedInitStatuses(inits);
   const shown = heldBack(turn, worker, before, wanted);
   return {
     status: assembled(turn, worker, before, shown, wanted.phase, mains, inits),

@@ -154,7 +154,8 @@ export function canonicalQuantity(quantity: Quantity, finest = NANO): string {
   if (exponent < finest) {
     // A larger divisor would give the same result.
     const divisor = 10n ** BigInt(Math.min(finest - exponent, String(mantissa).length));
-    [mantissa, exponent] = [(mantissa + divisor - 1n) / divisor, finest];
+    mantissa = (mantissa + divisor - 1n) / divisor;
+    exponent = finest;
   }
   for (; mantissa % 10n === 0n; mantissa /= 10n) exponent++;
   const minus = isNegative ? "-" : "";
@@ -180,7 +181,8 @@ function inBinaryUnits(amount: bigint): string {
   let unit = "";
   for (const name of Object.keys(BINARY)) {
     if (rest % 1024n !== 0n) break;
-    [rest, unit] = [rest / 1024n, name];
+    rest /= 1024n;
+    unit = name;
   }
   return `${rest}${unit}`;
 }

@@ -154,7 +154,7 @@ describe("a binding", () => {
   test("whose answer is lost may have happened: the pod counts where the informer shows it", () => {
     const harness = createHarness(nodeOf("node-1"), nodeOf("node-2"));
     harness.put(podOf("p"));
-    const [, binding] = [harness.deaf, harness.put(podOf("q", { nodeName: "node-2" }))];
+    const binding = harness.put(podOf("q", { nodeName: "node-2" }));
     expect(binding.spec.nodeName).toBe("node-2");
     harness.intercept = (request) => {
       if (request.verb !== "create") return undefined;

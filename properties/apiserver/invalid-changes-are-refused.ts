@@ -44,7 +44,8 @@ function isResize({ request }: ApiCall): boolean {
 }
 
 function whyInvalid(resource: string, before: KubeObject, after: KubeObject, mayResize: () => boolean): string | null {
-  const [old, now] = [before, after] as unknown as [Fields, Fields];
+  const old = before as unknown as Fields;
+  const now = after as unknown as Fields;
   if (before.metadata.creationTimestamp !== after.metadata.creationTimestamp) return "changes its time of creation";
   const isKept = (name: string) => sameOrEmpty(old[name], now[name]);
   if (old["immutable"] === true && !(now["immutable"] === true && isKept("data") && isKept("binaryData")))

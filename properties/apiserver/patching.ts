@@ -106,12 +106,11 @@ export function afterStrategicPatch(target: unknown, patch: unknown): unknown {
 
 function mergedList(name: string, target: Fields, patch: Fields): readonly unknown[] {
   const idOf = IDENTITIES[name]!;
-  const [old = [], given = [], dropped = [], order = given] = [
-    target[name],
-    patch[name],
-    patch[`$deleteFromPrimitiveList/${name}`],
-    patch[`$setElementOrder/${name}`],
-  ] as (readonly unknown[] | undefined)[];
+  const listOf = (value: unknown) => value as readonly unknown[] | undefined;
+  const old = listOf(target[name]) ?? [];
+  const given = listOf(patch[name]) ?? [];
+  const dropped = listOf(patch[`$deleteFromPrimitiveList/${name}`]) ?? [];
+  const order = listOf(patch[`$setElementOrder/${name}`]) ?? given;
   const having = (directive: unknown) =>
     given.filter((one) => (isObject(one) ? one["$patch"] : undefined) === directive);
   if (having("replace").length > 0) return having(undefined);

@@ -73,7 +73,8 @@ function quotasToCount(before: readonly Informer[], after: readonly Informer[]):
   eachChangedInformer(before, after, ({ objects, spec: { resource } }, earlier) => {
     if (earlier === undefined || resource === "events") return;
     mapDifference(earlier.objects, objects, (_key, oldObject, newObject) => {
-      const [old, now] = [oldObject, newObject] as (ResourceQuota | undefined)[];
+      const old = oldObject as ResourceQuota | undefined;
+      const now = newObject as ResourceQuota | undefined;
       if (resource === "resourcequotas" && now !== undefined) {
         if (old === undefined || !same(old.spec?.hard, now.spec?.hard)) found.push(now);
       } else if (old !== undefined && (now === undefined || hasEnded(old, now))) {

@@ -73,7 +73,8 @@ function withoutVersion(object: KubeObject): unknown {
 }
 
 function sameButVersion(stored: KubeObject, object: KubeObject): boolean {
-  const [one, two] = [stored, object] as unknown as readonly [Fields, Fields];
+  const one = stored as unknown as Fields;
+  const two = object as unknown as Fields;
   return (
     sameExcept(one, two, "metadata") &&
     sameExcept(stored.metadata as unknown as Fields, object.metadata as unknown as Fields, "resourceVersion")
@@ -85,7 +86,8 @@ function sameButVersion(stored: KubeObject, object: KubeObject): boolean {
  * show the contents of a Secret.
  */
 function differing(stored: KubeObject, object: KubeObject): readonly string[] {
-  const [one, two] = [stored, object] as unknown as readonly [Record<string, unknown>, Record<string, unknown>];
+  const one = stored as unknown as Record<string, unknown>;
+  const two = object as unknown as Record<string, unknown>;
   return [...new Set([...Object.keys(one), ...Object.keys(two)])]
     .sort()
     .filter((field) => !same(one[field], two[field]));

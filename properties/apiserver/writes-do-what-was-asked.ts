@@ -60,6 +60,7 @@ function mayCharge(request: ApiRequest, { resource, key }: Change): boolean {
  */
 function isCharge({ resource, before, after }: Change): boolean {
   if (resource !== "resourcequotas" && resource !== "poddisruptionbudgets") return false;
-  const [old, now] = [before, after] as unknown as [Fields, Fields];
+  const old = before as unknown as Fields;
+  const now = after as unknown as Fields;
   return same(old["spec"], now["spec"]) && same(old["metadata"], now["metadata"]);
 }

@@ -34,9 +34,7 @@ test.each([
   ["NotIn", { spec: { volumeAttributesClassName: "gold" } }, false],
 ])("the scope VolumeAttributesClass %s [gold] has the claim %j: %s", (operator, part, expected) => {
   const matchExpressions = [{ scopeName: "VolumeAttributesClass", operator, values: ["gold"] }];
-  const [quota, claim]: Loose[] = [
-    { spec: { scopeSelector: { matchExpressions } } },
-    { kind: "PersistentVolumeClaim", ...part },
-  ];
+  const quota: Loose = { spec: { scopeSelector: { matchExpressions } } };
+  const claim: Loose = { kind: "PersistentVolumeClaim", ...part };
   expect(isInScope(quota, claim)).toBe(expected);
 });

@@ -23,7 +23,8 @@ export function stepOfManager(
 function eventsOf(before: ControllerManagerState, after: ControllerManagerState, input: ClusterInput) {
   const events: ControllerEvent[] = [];
   const answer = input.kind === "receive" && input.message.kind === "apiAnswer" ? input.message : null;
-  const [ended, made]: [PendingCall[], PendingCall[]] = [[], []];
+  const ended: PendingCall[] = [];
+  const made: PendingCall[] = [];
   mapDifference(before.api.calls, after.api.calls, (id, old, call) => {
     const tag = tagOf((old ?? call)!);
     if (tag?.request !== undefined) return;

@@ -3,7 +3,8 @@ import { ClusterHarness } from "../cluster/testing.ts";
 import { clientsStayWithTheirEndpoint } from "./clients-stay-with-their-endpoint.ts";
 import { EMPTY_KERNEL, flow, PROCESSES, rule, service, slice, synced } from "./testing.ts";
 
-const [A, B] = ["10.0.0.1", "10.0.0.2"] as const;
+const A = "10.0.0.1";
+const B = "10.0.0.2";
 const UDP = { ports: [{ port: 80, protocol: "UDP" }] };
 const STICKY = { ...UDP, sessionAffinity: "ClientIP", sessionAffinityConfig: { clientIP: { timeoutSeconds: 5 } } };
 

@@ -57,7 +57,8 @@ edits:
     replace: |
       of = REPLICA_SETS): ReplicaSetOutcome {
         if (key.startsWith("cache:")) {
-          const [{ expectations }, set] = [turn.state, key.slice("cache:".length)];
+          const { expectations } = turn.state;
+          const set = key.slice("cache:".length);
           if (awaitOwnWrites(turn, set) !== null) return { kind: "after", us: 1_000_000 };
           if (turn.state.expectations !== expectations) turn.enqueue(set);
           return DONE;

@@ -3,10 +3,8 @@ import { repairText, ScenarioRecorder } from "./play-journal.ts";
 
 test("the old recorder turns incidents and operations into a scenario", () => {
   const recorder = new ScenarioRecorder({ seed: 1, system: {} });
-  const [power, network] = [
-    { kind: "power", host: "a" },
-    { kind: "network", host: "b" },
-  ] as const;
+  const power = { kind: "power", host: "a" } as const;
+  const network = { kind: "network", host: "b" } as const;
   recorder.addIncident(power, 10, () => {});
   recorder.addIncident(network, 20, () => {});
   recorder.addOperation({ kind: "cordon", node: "a", atMs: 25, session: 0 });

@@ -31,7 +31,10 @@ function beat({ cells, status, silenceMs, columns, startedMs }) {
   setInterval(() => {
     const now = Date.now();
     const seen = Atomics.load(cells, CELL.writes);
-    if (seen !== writes || Atomics.load(cells, CELL.writers) > 0) [writes, quietSinceMs] = [seen, now];
+    if (seen !== writes || Atomics.load(cells, CELL.writers) > 0) {
+      writes = seen;
+      quietSinceMs = now;
+    }
     const waitMs = columns === null ? logSilenceMs(silenceMs, quietSinceMs - startedMs) : silenceMs;
     if (now - quietSinceMs < waitMs) return;
     const text = Buffer.from(status.slice(0, Atomics.load(cells, CELL.statusBytes))).toString();

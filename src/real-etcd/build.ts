@@ -42,8 +42,19 @@ const EDIT = { file: "etcdserver/server.go", find: "e := es[i]", replace: "e := 
 
 /** The packages that can be edited, and whose coverage is counted. Release 3.6 has moved the last three into `storage`. */
 const PACKAGES = [
-  ...["etcdserver", "etcdserver/apply", "etcdserver/txn", "etcdserver/read", "etcdserver/api/v3rpc", "lease"],
-  ...["embed", "storage/mvcc", "storage/backend", "storage/wal", "mvcc", "mvcc/backend", "wal"],
+  "etcdserver",
+  "etcdserver/apply",
+  "etcdserver/txn",
+  "etcdserver/read",
+  "etcdserver/api/v3rpc",
+  "lease",
+  "embed",
+  "storage/mvcc",
+  "storage/backend",
+  "storage/wal",
+  "mvcc",
+  "mvcc/backend",
+  "wal",
 ];
 
 export function originOf({ checkout, release = PINNED_RELEASE }: RealComponents): string {

@@ -149,7 +149,10 @@ export function realMember(
       bridge.noteCompaction(Number(COMPACTION_LINE.exec(line)?.[1] ?? 0));
       if (line.includes(RESTORE_LINE)) restoredIndex = readConsistentIndex(disk) ?? 0;
       const change = ROLE_LINE.exec(line);
-      if (change !== null) [role, currentTerm] = [change[1] as typeof role, Number(change[2])];
+      if (change !== null) {
+        role = change[1] as typeof role;
+        currentTerm = Number(change[2]);
+      }
       for (const [name, pattern] of NOTES) if (pattern.test(line)) notes.push({ kind: "note", name });
     }
     lastApplied = Math.min(Math.max(lastApplied, wal.snapshotIndex), applied.contents.length - 1);

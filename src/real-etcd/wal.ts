@@ -53,7 +53,12 @@ export class WalReader {
 
   #change(from: number, content: string): void {
     this.#content = content;
-    if (from < this.#offset) [this.#log, this.#offset, this.#crc, this.#snapshot] = [EMPTY, 0, 0, null];
+    if (from < this.#offset) {
+      this.#log = EMPTY;
+      this.#offset = 0;
+      this.#crc = 0;
+      this.#snapshot = null;
+    }
   }
 
   /** Returns false at the end of the log, which is the first record that is missing, incomplete or torn. */

@@ -47,7 +47,8 @@ export function startModel(): (request: Request) => Answer {
     };
     const outgoing = {
       writeHead(code: number, answered: Readonly<Record<string, string>>) {
-        [status, given] = [code, answered];
+        status = code;
+        given = answered;
       },
       flushHeaders() {},
       write(part: string) {

@@ -15,9 +15,11 @@ const REAL = new Map<string, Loose>(
 /** The probes whose answer has the same status, but other words. */
 const OTHER_WORDS: readonly string[] = [
   // The message names the keyword, not the whole path.
-  ...["field: items with a mistyped keyword", "field: further fields as a number"],
+  "field: items with a mistyped keyword",
+  "field: further fields as a number",
   // Values are shown as JSON, not as Go prints them.
-  ...["value: bounds 3", "value: patterns 1"],
+  "value: bounds 3",
+  "value: patterns 1",
   // There is no `storageVersionHash`.
   "versions: discovery",
   // A warning says that the service is never called.

@@ -125,15 +125,19 @@ function* access(): Steps {
       "/status",
       "/pods/p/log",
     ].map((rest) => TEAM + rest),
-    ...[
-      `${CORE}/configmaps`,
-      `${CORE}/namespaces`,
-      `${CORE}/namespaces/default`,
-      `${CORE}/nodes/n1`,
-      deployment,
-      `${deployment}/scale`,
-    ],
-    ...["/apis/example.com/v1/widgets", "/apis", "/apis/apps/v1", "/version", "/metrics", "/own", "/own/x"],
+    `${CORE}/configmaps`,
+    `${CORE}/namespaces`,
+    `${CORE}/namespaces/default`,
+    `${CORE}/nodes/n1`,
+    deployment,
+    `${deployment}/scale`,
+    "/apis/example.com/v1/widgets",
+    "/apis",
+    "/apis/apps/v1",
+    "/version",
+    "/metrics",
+    "/own",
+    "/own/x",
   ])
     yield { method: "GET", path, headers };
   for (const path of [`${TEAM}/secrets`, `${TEAM}/secrets/s`, `${TEAM}/configmaps/own?dryRun=All`])

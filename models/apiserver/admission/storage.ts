@@ -94,7 +94,8 @@ export const persistentVolumeClaimResize: AdmissionPlugin = {
   name: "PersistentVolumeClaimResize",
   validate(context, request, object, old) {
     if (request.resource !== "persistentvolumeclaims" || object === null || old === null) return null;
-    const [claim, before] = [object, old] as [PersistentVolumeClaim, PersistentVolumeClaim];
+    const claim = object as PersistentVolumeClaim;
+    const before = old as PersistentVolumeClaim;
     const sizeOf = ({ spec }: PersistentVolumeClaim) => spec.resources?.requests?.["storage"] ?? "0";
     // Validation has refused the growth of a claim that is not bound.
     if (compareQuantities(sizeOf(claim), sizeOf(before)) <= 0) return null;

@@ -129,8 +129,15 @@ const OF_CONTAINERS = ["cpu", "memory", "ephemeral-storage"];
  * (core/helper IsIntegerResourceName).
  */
 const COUNTED: readonly string[] = [
-  ...["pods", "resourcequotas", "services", "replicationcontrollers", "secrets", "persistentvolumeclaims"],
-  ...["configmaps", "services.nodeports", "services.loadbalancers"],
+  "pods",
+  "resourcequotas",
+  "services",
+  "replicationcontrollers",
+  "secrets",
+  "persistentvolumeclaims",
+  "configmaps",
+  "services.nodeports",
+  "services.loadbalancers",
 ];
 
 /** Whether a quota can limit a resource of this name, which has no domain (IsStandardQuotaResourceName). */

@@ -10,8 +10,15 @@ const SOURCES = ["fieldRef", "resourceFieldRef", "configMapKeyRef", "secretKeyRe
 
 /** The pod fields that the downward API can expose as environment variables. */
 const OF_VARIABLES = [
-  ...["metadata.name", "metadata.namespace", "metadata.uid", "spec.nodeName", "spec.serviceAccountName"],
-  ...["status.hostIP", "status.hostIPs", "status.podIP", "status.podIPs"],
+  "metadata.name",
+  "metadata.namespace",
+  "metadata.uid",
+  "spec.nodeName",
+  "spec.serviceAccountName",
+  "status.hostIP",
+  "status.hostIPs",
+  "status.podIP",
+  "status.podIPs",
 ];
 
 /** The pod fields that the downward API can expose as files in a volume. */

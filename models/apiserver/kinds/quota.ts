@@ -18,7 +18,13 @@ import { qualifiedName } from "./names.ts";
 import { Place } from "./place.ts";
 
 const COMPUTE: readonly string[] = [
-  ...["pods", "cpu", "memory", "limits.cpu", "limits.memory", "requests.cpu", "requests.memory"],
+  "pods",
+  "cpu",
+  "memory",
+  "limits.cpu",
+  "limits.memory",
+  "requests.cpu",
+  "requests.memory",
 ];
 /** The resource names that a quota with each scope can limit (IsResourceQuotaScopeValidForResource). */
 const SCOPES: Readonly<Record<string, readonly string[]>> = {

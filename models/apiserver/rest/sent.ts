@@ -130,9 +130,23 @@ export function withSentMeta(kept: KubeObject, { metadata: sent }: KubeObject): 
 
 /** The kinds whose deletion is answered with the object (ReturnDeletedObject of pkg/registry). */
 const RETURNED: readonly string[] = [
-  ...["Namespace", "PersistentVolume", "PersistentVolumeClaim", "Pod", "PodTemplate", "ResourceQuota", "Service"],
-  ...["ServiceAccount", "CSIDriver", "CSINode", "StorageClass", "VolumeAttachment", "VolumeAttributesClass"],
-  ...["DeviceClass", "ResourceClaim", "ResourceClaimTemplate", "ResourceSlice"],
+  "Namespace",
+  "PersistentVolume",
+  "PersistentVolumeClaim",
+  "Pod",
+  "PodTemplate",
+  "ResourceQuota",
+  "Service",
+  "ServiceAccount",
+  "CSIDriver",
+  "CSINode",
+  "StorageClass",
+  "VolumeAttachment",
+  "VolumeAttributesClass",
+  "DeviceClass",
+  "ResourceClaim",
+  "ResourceClaimTemplate",
+  "ResourceSlice",
 ];
 
 /** Whether the client gets the object that its request has removed, and not a status. */

@@ -203,7 +203,10 @@ function metricsOf(
         ? "no metrics returned from this API"
         : replicasFor(turn, { autoscaler, pods, current, resource: source.name, container, target: source.target });
     if (typeof wanted === "string" || source === undefined) {
-      if (reason === "") [reason, message] = [`FailedGet${spec.type}Metric`, failureOf(spec, String(wanted))];
+      if (reason === "") {
+        reason = `FailedGet${spec.type}Metric`;
+        message = failureOf(spec, String(wanted));
+      }
       continue;
     }
     metrics.push(statusOf(spec, source.name, wanted));

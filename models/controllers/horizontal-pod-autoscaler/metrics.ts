@@ -149,7 +149,9 @@ function usedBy(
  * group.
  */
 function groupsOf(turn: AutoscalerTurn, pods: readonly Pod[], used: ReadonlyMap<string, number>, resource: string) {
-  const [ready, unready, missing]: [string[], string[], string[]] = [[], [], []];
+  const ready: string[] = [];
+  const unready: string[] = [];
+  const missing: string[] = [];
   for (const pod of pods) {
     const { name, deletionTimestamp } = pod.metadata;
     const phase = pod.status?.phase ?? "Pending";

@@ -94,7 +94,8 @@ describe("the order of deletion", () => {
   ];
   test.each(rows)("%s of %d before %s of %d", (first, rank, second, otherRank) => {
     const nodeOf = (sample: Sample, node: string) => (sample.node === undefined ? undefined : node);
-    const [one, other]: readonly Sample[] = [SAMPLES[first], SAMPLES[second]];
+    const one: Sample = SAMPLES[first];
+    const other: Sample = SAMPLES[second];
     // Whatever their names, and whichever is listed first.
     for (const [oneName, otherName] of [
       ["a", "b"],

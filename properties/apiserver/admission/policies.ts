@@ -37,7 +37,8 @@ interface Invocation {
 export function mutated(write: Write, known: Known): Outcome | undefined {
   const invocations = invocationsOf("mutating", write, known);
   if (invocations === undefined) return undefined;
-  const [set, denials]: [Record<string, string>, string[]] = [{}, []];
+  const set: Record<string, string> = {};
+  const denials: string[] = [];
   for (const { policy, params } of invocations) {
     const seen = { data: write.asked.data, old: write.old && (write.old.data ?? {}), params };
     const applies = params === undefined ? null : conditionsOf(policy, seen);
@@ -63,7 +64,8 @@ export function mutated(write: Write, known: Known): Outcome | undefined {
 export function validated(write: Write, known: Known, data: Value): Outcome | undefined {
   const invocations = invocationsOf("validating", write, known);
   if (invocations === undefined) return undefined;
-  const [denials, warners]: [string[], string[]] = [[], []];
+  const denials: string[] = [];
+  const warners: string[] = [];
   for (const { policy, binding, params } of invocations) {
     const { validations, failurePolicy } = policy.spec;
     const seen = { data, old: write.old && (write.old.data ?? {}), params };

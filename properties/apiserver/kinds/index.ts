@@ -13,7 +13,16 @@ import { onlyMetadata } from "./values.ts";
 
 /** The kinds whose live objects generated runs patch as dry runs. */
 export const KINDS: readonly KindRules[] = [
-  ...[POD, DEPLOYMENT, REPLICA_SET, DAEMON_SET, STATEFUL_SET, JOB, CLAIM, BUDGET, CONFIG_MAP, NODE],
+  POD,
+  DEPLOYMENT,
+  REPLICA_SET,
+  DAEMON_SET,
+  STATEFUL_SET,
+  JOB,
+  CLAIM,
+  BUDGET,
+  CONFIG_MAP,
+  NODE,
   ...["Secret", "Namespace"].map((kind) => ({ apiVersion: "v1", kind, shape: onlyMetadata })),
   ...["Role", "ClusterRole", "RoleBinding"].map((kind) => ({
     apiVersion: `${RBAC_GROUP}/v1`,

@@ -49,7 +49,8 @@ const WAYS: Readonly<Record<string, readonly [not: Way, reached: Way]>> = {
 for (const property of nodeSituations)
   test(`${property.id} is reached, and not before`, () => {
     const [not, reached] = WAYS[property.id.replace("node/sometimes/", "")] as readonly [Way, Way];
-    const [almost, harness]: Loose = [new ClusterHarness(property), new ClusterHarness(property)];
+    const almost: Loose = new ClusterHarness(property);
+    const harness: Loose = new ClusterHarness(property);
     not(almost);
     expect(almost.reached).toBe(false);
     reached(harness);

@@ -148,7 +148,8 @@ function isNow(sync: Sync, time: string | undefined): boolean {
 
 /** A Job keeps its conditions, gives each one the time of its last change, and has a completion time once complete. */
 function violationOfConditions({ sync, facts }: JobSync, { status = {} }: Job): string | null {
-  const [before = [], after = []] = [facts.job.status?.conditions, status.conditions];
+  const before = facts.job.status?.conditions ?? [];
+  const after = status.conditions ?? [];
   const lost = before.find(({ type }) => conditionOf(after, type) === undefined);
   if (lost !== undefined) return `a status without its condition ${lost.type}`;
   for (const { type, status, reason, message, lastTransitionTime } of before) {

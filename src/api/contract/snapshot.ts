@@ -54,7 +54,9 @@ export class Snapshot {
         for (const key in object) {
           // biome-ignore lint/suspicious/noPrototypeBuiltins: V8 removes only this form of the test from such a loop
           if (!Object.prototype.hasOwnProperty.call(object, key)) {
-            [shape, count, end] = ["instance", countBefore, endBefore];
+            shape = "instance";
+            count = countBefore;
+            end = endBefore;
             break;
           }
           const part = fieldOf(object, key);

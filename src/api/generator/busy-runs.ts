@@ -30,7 +30,8 @@ export function inSequence<Op extends { readonly atMs: number }>(
   periods: readonly Period<Op>[],
   calmMs = 0,
 ): Period<Op> {
-  const [workload, faults]: [Op[], Fault[]] = [[], []];
+  const workload: Op[] = [];
+  const faults: Fault[] = [];
   let durationMs = 0;
   for (const period of periods) {
     workload.push(...postpone(period.workload, durationMs));

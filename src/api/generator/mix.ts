@@ -117,7 +117,8 @@ export class RunMix<S extends Scenario> {
     const key = `${seed} ${samples}`;
     if (this.#events.has(key)) return this.#events.get(key)!;
     const counts = new EventCounts();
-    for (let [run, events] = [0, 0]; run < samples && events < SAMPLE_EVENTS_MAX.all; run++) {
+    let events = 0;
+    for (let run = 0; run < samples && events < SAMPLE_EVENTS_MAX.all; run++) {
       const scenario = { ...sampleArbitrary(this.#unaimed(run), seed, run), seed: runSeedOf(seed, run) >>> 0 };
       const observer = counts.observerOf(scenario, this.#subject.scopeOf(scenario));
       events += runSample(this.#subject.suite, scenario, SAMPLE_EVENTS_MAX.each, observer)?.events ?? 0;

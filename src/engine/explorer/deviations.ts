@@ -82,7 +82,10 @@ export class Deviations implements Track {
       else held = without(held, stimulus);
       if (leavesCopy) held = [...held, stimulus];
     }
-    if (kind === "hold") [ready, held] = [without(ready, order.first!), [...held, order.first!]];
+    if (kind === "hold") {
+      ready = without(ready, order.first!);
+      held = [...held, order.first!];
+    }
     if (kind === "isolate")
       isolated = isolated.includes(process) ? without(isolated, process) : [...isolated, process].sort((a, b) => a - b);
     for (const { messages } of outcome.batches) ready = [...ready, ...messages];

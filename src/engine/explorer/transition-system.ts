@@ -233,7 +233,8 @@ export function* statesAfter<State>(system: Pick<TransitionSystem<State>, "actio
     const actions = system.actions(state);
     const [action, ...others] = new Set([...waiting.filter((name) => actions.includes(name)), ...actions]);
     if (action === undefined) return;
-    [state, waiting] = [system.act(state, action), others];
+    state = system.act(state, action);
+    waiting = others;
     yield [action, state] as const;
   }
 }

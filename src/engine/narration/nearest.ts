@@ -32,7 +32,8 @@ export function editDistance(a: string, b: string): number {
         distance = Math.min(distance, before[j - 2]! + 1);
       row.push(distance);
     }
-    [before, last] = [last, row];
+    before = last;
+    last = row;
   }
   return last[b.length]!;
 }

@@ -163,7 +163,10 @@ export class Archive {
     for (let i = 0; i < CANDIDATES && all.length > 0; i++) {
       const situation = draws.pick(all);
       const cost = (1 + MEETING_COST * situation.plans + PICK_COST * situation.picks) * situation.rounds ** 2;
-      if (cost < bestCost) [best, bestCost] = [situation, cost];
+      if (cost < bestCost) {
+        best = situation;
+        bestCost = cost;
+      }
     }
     if (best === null) return null;
     best.picks++;

@@ -36,7 +36,10 @@ export function learnLeaderTest(
       const counts = samples.map((sample) => asked.filter((process) => passes(test, sample, process)).length);
       const margin = sumBy(counts, (count) => (2 * count > asked.length ? -1 : Math.sign(count)));
       const leaders = sumBy(counts, (count) => count);
-      if (margin > SHARE_MIN * samples.length && leaders > mostLeaders) [best, mostLeaders] = [test, leaders];
+      if (margin > SHARE_MIN * samples.length && leaders > mostLeaders) {
+        best = test;
+        mostLeaders = leaders;
+      }
     }
   return best;
 }

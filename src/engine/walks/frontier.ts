@@ -137,7 +137,10 @@ export class Frontier {
       if (cost >= bestCost) continue;
       for (const { walks, picks } of feature.signatures) cost += MEETING_WEIGHT * walks + picks;
       cost *= 1 + feature.signatures[0]!.fewestMoves / MOVES_PER_COST;
-      if (cost < bestCost) [best, bestCost] = [feature, cost];
+      if (cost < bestCost) {
+        best = feature;
+        bestCost = cost;
+      }
     }
     const signature = draw(best.signatures, -1);
     signature.picks++;

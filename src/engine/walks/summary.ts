@@ -84,7 +84,10 @@ export class Layout {
       const child = lastChildren[position++]!;
       const value = fieldOf(object, key);
       if (child !== null) this.#read(value, child, into, depth + 1);
-      else [count, last] = [count + 1, value];
+      else {
+        count++;
+        last = value;
+      }
     }
     this.#readItems(count, last, field, into, depth);
   }

@@ -144,7 +144,8 @@ export function runExperiment(
       const state = `${timeline.length} ${trial.lost.size} ${lasting.length} ${taints} ${meter.shares.join()}`;
       if (state !== before) changedAt = nowMs;
       before = state;
-      [seen, timersMs] = [changes, undefined];
+      seen = changes;
+      timersMs = undefined;
       [rejection] = watched.workloads.flatMap(({ object }) => {
         const reason = rejectedPods.whyEndless(trial, object);
         return reason === null ? [] : { object, reason };

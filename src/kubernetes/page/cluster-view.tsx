@@ -14,7 +14,8 @@ export function ClusterView({ cluster: { nodes, pods, up, running } }: { readonl
       <Box
         key={name}
         title={name}
-        {...{ tone, text }}
+        tone={tone}
+        text={text}
         pods={statusesOf(pods.filter((pod) => pod.spec.nodeName === name))}
       />
     );

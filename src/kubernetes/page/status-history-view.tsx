@@ -48,7 +48,10 @@ export function StatusHistoryView({ history, atSeconds, onMove }: Properties) {
             {tracks.map((track) => (
               <Bar
                 key={track.name}
-                {...{ track, atSeconds, fromSeconds, onMove }}
+                track={track}
+                atSeconds={atSeconds}
+                fromSeconds={fromSeconds}
+                onMove={onMove}
                 untilSeconds={history.untilSeconds}
               />
             ))}

@@ -111,9 +111,23 @@ function* generatedObjects(): Generator<readonly [string, Loose]> {
 
 /** The kinds that people write. The others come from components. */
 const KINDS = [
-  ...["Pod", "Deployment", "ReplicaSet", "StatefulSet", "DaemonSet", "Job", "CronJob", "HorizontalPodAutoscaler"],
-  ...["Service", "Node", "PersistentVolume", "PersistentVolumeClaim", "StorageClass", "PriorityClass"],
-  ...["PodDisruptionBudget", "ResourceQuota", "LimitRange"],
+  "Pod",
+  "Deployment",
+  "ReplicaSet",
+  "StatefulSet",
+  "DaemonSet",
+  "Job",
+  "CronJob",
+  "HorizontalPodAutoscaler",
+  "Service",
+  "Node",
+  "PersistentVolume",
+  "PersistentVolumeClaim",
+  "StorageClass",
+  "PriorityClass",
+  "PodDisruptionBudget",
+  "ResourceQuota",
+  "LimitRange",
 ];
 
 test("every field of a spec that a model reads is generated", { timeout: 120_000 }, () => {

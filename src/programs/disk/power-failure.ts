@@ -134,8 +134,10 @@ class Writeback {
     const isBlocked = (sector: Write) =>
       this.#stale.has(blockOf(sector, SECTOR_BYTES)) || endOf(sector) > this.#limitOf(node);
     const hasFailedWhole = isAfterFailedSync && this.#failure.random() < 0.75;
-    const [oldSize = Number.POSITIVE_INFINITY, oldLimit] = [this.#oldSizes.get(write), this.#limitOf(node)];
-    const [kept, lost]: [Write[], Write[]] = [[], []];
+    const oldSize = this.#oldSizes.get(write) ?? Number.POSITIVE_INFINITY;
+    const oldLimit = this.#limitOf(node);
+    const kept: Write[] = [];
+    const lost: Write[] = [];
     for (const unit of this.#unitsOf(write)) {
       const isMissed = hasFailedWhole || this.#dataPatterns.get(node)!() || unit.some(isBlocked);
       const isLost = isMissed && !this.#durability.isRewritten(unit[0]!);

@@ -14,5 +14,5 @@ export default {
 function Panel({ recording, row, redact }: TabProperties) {
   if (row === null) return null;
   const actors = isViolationRow(row) ? row.what.split(/[^\w-]+/) : [row.who, row.whom ?? ""];
-  return <RaftPanel members={membersAt(recording, row.event)} text={row.what} {...{ actors, redact }} />;
+  return <RaftPanel members={membersAt(recording, row.event)} text={row.what} actors={actors} redact={redact} />;
 }

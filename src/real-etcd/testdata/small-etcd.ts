@@ -19,7 +19,8 @@ export const WAL_FILE: DiskRecord = {
 
 /** Returns a function that gives the write of the next record of a log. */
 export function walWriter() {
-  let [at, crc] = [0, 0];
+  let at = 0;
+  let crc = 0;
   return (name: "Entry" | "HardState" | "Snapshot", message: object) => {
     const data = encode(name, message);
     crc = crc32c(crc, data);
@@ -44,7 +45,8 @@ export function backendWith(consistentIndex: number): readonly DiskRecord[] {
   const words = (...values: number[]) => Buffer.from(Uint32Array.from(values).buffer);
   const leaf = (key: string, ...value: Buffer[]) =>
     Buffer.concat([words(0, 0, 0x1_0002, 0, 0, 16, key.length, 0), Buffer.from(key), ...value]);
-  const [pageSize, rootPage] = [256, 2];
+  const pageSize = 256;
+  const rootPage = 2;
   const metaPages = Buffer.concat([words(0, 0, 0, 0, 0, 0, pageSize, 0, rootPage)], rootPage * pageSize);
   const index = words(consistentIndex, 0).reverse();
   const root = leaf("meta", words(0, 0, 0, 0), leaf("consistent_index", index));
@@ -77,7 +79,9 @@ export function smallEtcd(bug?: Bug): Machine<ProgramTypes> {
   const events: object[] = [];
   const watches = new Set<string>();
   const members: unknown[] = [{ peerUrls: ["http://m1:2380"] }];
-  let [term, index, revision] = [0, 0, 1];
+  let term = 0;
+  let index = 0;
+  let revision = 1;
   const printed: string[] = [];
   const effects: Effect<ProgramTypes>[] = [];
   const persist = (record: DiskRecord) => effects.push({ kind: "persist", record, sync: false });

@@ -26,7 +26,8 @@ function openPool(options: Partial<PoolOptions>): WorkerPool {
 beforeAll(async () => {
   process.chdir(FIXTURES);
   const suites = await loadSuites(MODULES, ["counter", "raft"]);
-  [counter, raft] = [suiteNamed(suites, "counter"), suiteNamed(suites, "raft")];
+  counter = suiteNamed(suites, "counter");
+  raft = suiteNamed(suites, "raft");
   one = openPool({});
 });
 

@@ -63,8 +63,14 @@ const REMOVABLE_METHODS = new Set(["filter", "slice", "sort", "toSorted", "rever
 const PROPERTY_MAKERS = ["always", "eventually", "sometimes"];
 /** The other such functions. They count only if imported from seatrial, because a machine may have its own `inFlight`. */
 const IMPORTED_MAKERS = [
-  ...["everyStep", "remembering", "inFlight", "leadsTo"],
-  ...["atMostOnce", "linearizable", "noLostWrites", "replicasConverge"],
+  "everyStep",
+  "remembering",
+  "inFlight",
+  "leadsTo",
+  "atMostOnce",
+  "linearizable",
+  "noLostWrites",
+  "replicasConverge",
 ];
 const SEATRIAL_IMPORT = /\bimport\s*(?:\{([^}]*)\}|\*\s*as\s+(\S+))\s*from\s*["']seatrial["'/]/g;
 /** The names of calls that only check or report, and are not part of a machine's behaviour. */

@@ -21,7 +21,9 @@ function editOf(mutant: Mutant): Edit {
   const mutated = mutatedSource(mutant);
   const lineStart = (at: number) => (at <= 0 ? 0 : source.lastIndexOf("\n", at - 1) + 1);
   const lineEnd = (at: number) => source.indexOf("\n", at) + 1 || source.length;
-  for (let [start, end] = [lineStart(mutant.start), lineEnd(mutant.end)]; ; ) {
+  let start = lineStart(mutant.start);
+  let end = lineEnd(mutant.end);
+  for (;;) {
     const replace = mutated.slice(start, end + mutated.length - source.length);
     const edit = { file: path, find: source.slice(start, end), replace };
     try {
@@ -29,7 +31,8 @@ function editOf(mutant: Mutant): Edit {
       return edit;
     } catch (error) {
       if (!(error instanceof EditError) || edit.find === source) throw error;
-      [start, end] = [lineStart(start - 1), lineEnd(end)];
+      start = lineStart(start - 1);
+      end = lineEnd(end);
     }
   }
 }

@@ -67,7 +67,8 @@ export class WorkerSlot {
   /** Ends the worker. The next task starts another one. */
   async close(): Promise<void> {
     const pool = this.#pool;
-    [this.#pool, this.#mutants] = [null, 0];
+    this.#pool = null;
+    this.#mutants = 0;
     await pool?.close();
   }
 }

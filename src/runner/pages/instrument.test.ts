@@ -18,7 +18,8 @@ function run(source: string) {
   const { script, functions } = instrumentForPage(bundle!.text, JSON.parse(map!.text).mappings, [
     { path: "a.ts", text: contents },
   ]);
-  const [plain, probed]: { result?: unknown; probes?: Probes }[] = [{}, {}];
+  const plain: { result?: unknown; probes?: Probes } = {};
+  const probed: { result?: unknown; probes?: Probes } = {};
   runInNewContext(bundle!.text, plain);
   runInNewContext(script, probed);
   expect(JSON.stringify(probed!.result)).toBe(JSON.stringify(plain!.result));

@@ -126,7 +126,9 @@ function align(before: Items, after: Items): readonly Pair[] {
         best[i]![j + 1]!,
       );
   const pairs: Pair[] = [];
-  for (let [i, j] = [0, 0]; i < before.length && j < after.length; )
+  let i = 0;
+  let j = 0;
+  while (i < before.length && j < after.length)
     if (best[i]![j] === best[i + 1]![j]) i++;
     else if (best[i]![j] === best[i]![j + 1]) j++;
     else pairs.push(...pairOf(i++, j++));

@@ -160,9 +160,11 @@ export class CallRecorder {
 
   /** Sends a command. A session in the inspected thread gets its answer at once. */
   #post<Result>(method: string, parameters: object = {}): Result {
-    let [failure, answer]: [Error | null, unknown] = [null, undefined];
+    let failure: Error | null = null;
+    let answer: unknown;
     this.#session.post(method, parameters, (error, result) => {
-      [failure, answer] = [error, result];
+      failure = error;
+      answer = result;
     });
     if (failure !== null) throw failure;
     return answer as Result;

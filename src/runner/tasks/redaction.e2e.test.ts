@@ -103,8 +103,15 @@ test("no value of a Secret is in the log, the reports or the page of a campaign"
   );
   writeFileSync(reports.at("operated.json"), JSON.stringify(OPERATED_WITH_SECRETS));
   const { status, stdout, stderr } = await seatrial([
-    ...["run", reports.at("suites.mjs"), "--scenario", reports.at("operated.json"), "--no-shrink"],
-    ...["--reports", reports.at("campaign"), "--junit", reports.at("campaign", "junit.xml")],
+    "run",
+    reports.at("suites.mjs"),
+    "--scenario",
+    reports.at("operated.json"),
+    "--no-shrink",
+    "--reports",
+    reports.at("campaign"),
+    "--junit",
+    reports.at("campaign", "junit.xml"),
   ]);
   expect(status).toBe(1);
   const files = ["campaign.html", "last-run.json", "last-run.md", "junit.xml"];

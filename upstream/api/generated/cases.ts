@@ -144,9 +144,14 @@ function change(draw: Draw, example: Loose, stored: Loose): Step {
 }
 
 const DELETIONS = [
-  ...[undefined, undefined, { gracePeriodSeconds: 0 }, { gracePeriodSeconds: 5 }, { dryRun: ["All"] }],
+  undefined,
+  undefined,
+  { gracePeriodSeconds: 0 },
+  { gracePeriodSeconds: 5 },
+  { dryRun: ["All"] },
   ...["Orphan", "Foreground", "Background", "Other"].map((propagationPolicy) => ({ propagationPolicy })),
-  ...[{ preconditions: { uid: "1" } }, { orphanDependents: false }],
+  { preconditions: { uid: "1" } },
+  { orphanDependents: false },
 ];
 
 function caseOf(draw: Draw, number: number): readonly Step[] {

@@ -18,7 +18,15 @@ export interface Edit {
 const split = (words: string) => words.split(" ");
 
 const TEXTS = [
-  ...["", "", "a", "b", "web", "a b", "a".repeat(64), "a".repeat(254), "ü"],
+  "",
+  "",
+  "a",
+  "b",
+  "web",
+  "a b",
+  "a".repeat(64),
+  "a".repeat(254),
+  "ü",
   ...split("A a.b a_b -a 1 * /a ../a example.com/a 10.2.0.1 10.2.0.0/16 2001:db8::1 None 50%"),
 ];
 const NUMBERS = [0, 0, 1, 1, 2, 3, 10, 100, 600, 8080, -1, 65_536, 2 ** 31 - 1];

@@ -6,8 +6,12 @@ import { EXAMPLES, type Loose, named } from "./examples.ts";
 
 const as = (kind: string) => `application/json;as=${kind};v=v1;g=meta.k8s.io`;
 const FORMS = [
-  ...["application/json", "application/yaml", "application/vnd.kubernetes.protobuf"],
-  ...[as("Table"), as("PartialObjectMetadata"), as("PartialObjectMetadataList")],
+  "application/json",
+  "application/yaml",
+  "application/vnd.kubernetes.protobuf",
+  as("Table"),
+  as("PartialObjectMetadata"),
+  as("PartialObjectMetadataList"),
   "application/vnd.kubernetes.protobuf;as=PartialObjectMetadata;v=v1;g=meta.k8s.io",
 ];
 const WRITES = ["POST", "PUT", "merge", "strategic", "json", "apply"];
@@ -24,7 +28,14 @@ function oddBodies(object: Loose): readonly unknown[] {
     (path) => [[{ op: "remove", path }], ...[null, 1, []].map((value) => [{ op: "replace", path, value }])],
   );
   return [
-    ...["", "{", "null", "1", "[]", "[null]", "{}", head],
+    "",
+    "{",
+    "null",
+    "1",
+    "[]",
+    "[null]",
+    "{}",
+    head,
     ...[null, {}, [], [null], [{}], "a"].map(all),
     ...[null, "a", { name: 1 }, { ...metadata, labels: [], ownerReferences: [null], managedFields: [{}, null] }].map(
       (odd) => ({ ...object, metadata: odd }),

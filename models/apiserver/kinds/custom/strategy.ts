@@ -171,7 +171,8 @@ class Validator {
   }
 
   #withListsAndRules(object: KubeObject, old: KubeObject | null, errors: Errors): readonly FieldError[] {
-    const [twice, twiceBefore]: [Errors, Errors] = [[], []];
+    const twice: Errors = [];
+    const twiceBefore: Errors = [];
     validateLists(this.#schema, json(object), "", twice);
     if (old !== null && twice.length > 0) validateLists(this.#schema, json(old), "", twiceBefore);
     const found = twiceBefore.length > 0 ? errors : errors.concat(twice);

@@ -60,7 +60,9 @@ function delimiterOf(header: string): string {
  * and stops.
  */
 function* recordsOf(text: string, delimiter: string, lengthMax = ANY_LENGTH): Generator<string[] | null> {
-  for (let [from, length] = [0, PIECE_LENGTH]; from < text.length; ) {
+  let from = 0;
+  let length = PIECE_LENGTH;
+  while (from < text.length) {
     const end = text.indexOf("\n", from + length) + 1 || text.length;
     checkEventLength(end - from - PIECE_LENGTH, lengthMax);
     const errors: CsvError[] = [];
@@ -79,7 +81,8 @@ function* recordsOf(text: string, delimiter: string, lengthMax = ANY_LENGTH): Ge
     else if (error !== undefined) return yield* [...records.slice(0, Number(error["records"])), null];
     else {
       yield* records;
-      [from, length] = [end, PIECE_LENGTH];
+      from = end;
+      length = PIECE_LENGTH;
     }
   }
 }

@@ -13,7 +13,8 @@ export function decodeText(bytes: Uint8Array): string | HistoryError {
   } catch {
     if (isUtf16) return notText(null);
     // In UTF-8, the line feed byte never occurs inside another character, so each line can be validated separately.
-    for (let [line, from] = [1, 0]; ; line++) {
+    let from = 0;
+    for (let line = 1; ; line++) {
       const end = bytes.indexOf(0x0a, from);
       try {
         decoder.decode(bytes.subarray(from, end < 0 ? bytes.length : end));
@@ -74,7 +75,8 @@ function notText(line: number | null): HistoryError {
 
 /** Visits the lines of a text, without the white space around them. Empty ones are left out. */
 export function* forEachLine(text: string): Generator<{ readonly line: number; readonly content: string }> {
-  for (let [line, from] = [1, 0]; from < text.length; line++) {
+  let from = 0;
+  for (let line = 1; from < text.length; line++) {
     const feed = text.indexOf("\n", from);
     const end = feed < 0 ? text.length : feed;
     const content = text.slice(from, end).trim();

@@ -10,7 +10,14 @@
  *   overwrote a version that it had not seen, which snapshot isolation forbids too.
  * - `ON`: an edge out of an auxiliary node, which continues the edge that led into that node.
  */
-export const [WW, WR, RW, TIME, WW_IN_TIME, RW_IN_TIME, ON, WW_AFTER_READ] = [1, 2, 4, 8, 16, 32, 64, 128] as const;
+export const WW = 1;
+export const WR = 2;
+export const RW = 4;
+export const TIME = 8;
+export const WW_IN_TIME = 16;
+export const RW_IN_TIME = 32;
+export const ON = 64;
+export const WW_AFTER_READ = 128;
 
 /** Bit masks of edge kinds: those that do not depend on real-time order, and all kinds. */
 export const UNTIMED_EDGES = WW | WR | RW | WW_AFTER_READ;

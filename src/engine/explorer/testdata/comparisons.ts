@@ -47,7 +47,8 @@ export function compare(
 
 /** Cases in which all processes have the same table, or all except for a few rules of the last one. */
 export const symmetricCases = fc.tuple(cases, fc.noBias(fc.nat(35))).map(([one, position]): Case => {
-  const [table, other] = [one.tables[0]!, one.tables[1]!];
+  const table = one.tables[0]!;
+  const other = one.tables[1]!;
   const last = position < table.length ? table.map((rule, i) => (i % 6 === position % 6 ? other[i]! : rule)) : table;
   return { ...one, broadcasts: true, connected: false, tables: [...one.tables.slice(1).map(() => table), last] };
 });
@@ -206,7 +207,8 @@ export function agreesWhenOrderly(given: Case, _draw: number, count: Count): voi
   const one = { ...given, bounds: { ...given.bounds, messages: "unlimited" as const } };
   const naive = new NaiveExplorer(one, STATES_MAX);
   const viewsWith = (deviations: number) => exploredViews({ ...one, bounds: { ...one.bounds, deviations } }).views;
-  const [orderly, views] = [viewsWith(0), viewsWith(6)];
+  const orderly = viewsWith(0);
+  const views = viewsWith(6);
   deepStrictEqual(
     [...views].filter((view) => !naive.views.has(view)),
     [],
@@ -253,7 +255,8 @@ export function agreesWithWalks(given: Case, draw: number, count: Count): void {
     kind: "always",
     source: "",
     monitor(context) {
-      let [boots, timers] = [0, 0];
+      let boots = 0;
+      let timers = 0;
       const record = onView(one, (view) => walked.add(view).size > 0);
       const inner = always<MachineTypes>("records", (nodes, services, history) => {
         const crashes = boots - nodes.length;

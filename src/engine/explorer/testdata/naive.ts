@@ -194,7 +194,8 @@ export class NaiveExplorer {
     }
     const node = to.nodes[process]!;
     node.state = step.state as TableState;
-    const [seen, served] = [[this.#view(to)], [...event.served]];
+    const seen = [this.#view(to)];
+    const served = [...event.served];
     for (const effect of effects ?? step.effects) {
       if (effect.kind === "send") {
         const receiver = idsOf(this.#case).indexOf(effect.to);

@@ -28,7 +28,8 @@ export function* removalsFrom<T>({ kept, chunk, end }: Removal<T>): Iterable<Rem
       end = start;
     }
     if (chunk <= 1) return;
-    [chunk, end] = [Math.ceil(chunk / 2), kept.length];
+    chunk = Math.ceil(chunk / 2);
+    end = kept.length;
   }
 }
 
@@ -169,7 +170,8 @@ export function editKeyOf(before: unknown, after: unknown): string {
     ]);
   if (!(isObject(before) && isObject(after)) && !(Array.isArray(before) && Array.isArray(after)))
     return `=${JSON.stringify(after)}`;
-  const [one, other] = [before, after] as Record<string, unknown>[];
-  const edits = Object.keys({ ...one, ...other }).map((key) => [key, editKeyOf(one![key], other![key])]);
+  const one = before as Record<string, unknown>;
+  const other = after as Record<string, unknown>;
+  const edits = Object.keys({ ...one, ...other }).map((key) => [key, editKeyOf(one[key], other[key])]);
   return edits.map(([key, edit]) => (edit === "" ? "" : `${key}(${edit})`)).join("");
 }

@@ -337,7 +337,8 @@ export class Shrinker {
       }
       this.#adopted.push(counterexampleOf(scenario, outcome));
     }
-    [this.proven, this.#adopted] = [this.best, []];
+    this.proven = this.best;
+    this.#adopted = [];
     return true;
   }
 
@@ -362,8 +363,10 @@ export class Shrinker {
       const middle = (good + bad) >> 1;
       const { scenario } = this.#adopted[middle]!;
       const outcome = yield* this.#run({ ...this.#trialOf(scenario), eventsMax: 10 * this.proven.events + EVENTS_MIN });
-      if (outcome.fails) [good, this.#adopted[middle]] = [middle, counterexampleOf(scenario, outcome)];
-      else bad = middle;
+      if (outcome.fails) {
+        good = middle;
+        this.#adopted[middle] = counterexampleOf(scenario, outcome);
+      } else bad = middle;
     }
     for (const { scenario } of this.#adopted.splice(good + 1).slice(1, -1))
       this.#tried.delete(JSON.stringify(scenario));

@@ -158,7 +158,10 @@ function findMessage<T extends MachineTypes>(
     if (one.number === position) return one;
     if (one.status !== "waiting" && !duplicate) continue;
     const score = similarity(message, dataOf(one.event.payload));
-    if (score >= bestScore) [best, bestScore] = [one, score];
+    if (score >= bestScore) {
+      best = one;
+      bestScore = score;
+    }
   }
   return best;
 }

@@ -150,12 +150,11 @@ test.each([
   ["a feature that is disabled", { args: ["--search-url=http://search"], ...env("DISABLE_SEARCH", "1") }, []],
 ])("the need for %s", (_, container, expected) => {
   const others = [
-    ...[workload("dash", { image: "grafana/grafana:12" }), service("dash", 3000)],
-    ...[
-      workload("search", {}, {}, { containers: [{ image: "search" }, { image: "filebeat" }] }),
-      service("search", 80),
-      file("ConfigMap", { "a.yaml": "target: db:5432" }),
-    ],
+    workload("dash", { image: "grafana/grafana:12" }),
+    service("dash", 3000),
+    workload("search", {}, {}, { containers: [{ image: "search" }, { image: "filebeat" }] }),
+    service("search", 80),
+    file("ConfigMap", { "a.yaml": "target: db:5432" }),
   ];
   const { needs } = programIn([workload("web", container, {}, MOUNTED[2]), ...others, ...PEERS]);
   expect(needs.map(({ isWeak }) => (isWeak ? "weak" : "strong"))).toEqual(expected);

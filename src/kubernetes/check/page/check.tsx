@@ -56,9 +56,20 @@ function Check({ data: { paths, result, summaries } }: { readonly data: CheckDat
       )}
       <div class="table">
         <table>
-          <Rows {...{ names, summaries, cell, fixed }} title="Downtime (s)" lines={services} onChoose={setCell} />
           <Rows
-            {...{ names, summaries, cell, fixed }}
+            names={names}
+            summaries={summaries}
+            cell={cell}
+            fixed={fixed}
+            title="Downtime (s)"
+            lines={services}
+            onChoose={setCell}
+          />
+          <Rows
+            names={names}
+            summaries={summaries}
+            cell={cell}
+            fixed={fixed}
             title="Time with too few pods (s)"
             lines={workloads}
             blocked={incidents.flatMap((one) => blockedIn(one).map(({ by }) => `${one.incident} ${by}`))}

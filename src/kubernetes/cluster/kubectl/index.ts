@@ -220,7 +220,8 @@ function candidates(words: readonly string[], view: KubectlContext): readonly st
   const [name = "", ...rest] = words;
   if (rest.length === 0) return Object.keys(COMMANDS);
   const command = Object.hasOwn(COMMANDS, name) ? COMMANDS[name]! : null;
-  const [before, last = ""] = [rest.at(-2), rest.at(-1)];
+  const before = rest.at(-2);
+  const last = rest.at(-1) ?? "";
   if (command === null) return [];
   if (last.startsWith("-")) return command.flags.map((flag) => `--${flag.name}${flag.kind === "text" ? "=" : ""}`);
   if (before === "-n" || before === "--namespace")

@@ -9,9 +9,19 @@ import { IGNORED_FIELDS } from "./not-simulated.ts";
 /** Fields that no model reads, and that need no warning, because they change nothing that a run could show. */
 const HARMLESS: Readonly<Record<string, readonly string[]>> = {
   PodSpec: [
-    ...["dnsPolicy", "serviceAccountName", "serviceAccount", "automountServiceAccountToken", "hostPID", "hostIPC"],
-    ...["shareProcessNamespace", "securityContext", "dnsConfig", "enableServiceLinks"],
-    ...["setHostnameAsFQDN", "hostUsers", "hostnameOverride"],
+    "dnsPolicy",
+    "serviceAccountName",
+    "serviceAccount",
+    "automountServiceAccountToken",
+    "hostPID",
+    "hostIPC",
+    "shareProcessNamespace",
+    "securityContext",
+    "dnsConfig",
+    "enableServiceLinks",
+    "setHostnameAsFQDN",
+    "hostUsers",
+    "hostnameOverride",
   ],
   Lifecycle: [],
   JobSpec: ["manualSelector"],

@@ -96,11 +96,24 @@ export function ignoredFieldsIn(object: KubeObject): readonly IgnoredField[] {
 
 /** Kinds and fields that do take effect when external clients use the API, as with `serve` and operators. */
 const SIMULATED_FOR_CLIENTS: readonly string[] = [
-  ...["CustomResourceDefinition", "APIService", "CertificateSigningRequest"],
-  ...["ReplicationController", "Endpoints", "RuntimeClass", "runtimeClassName"],
-  ...["Role", "ClusterRole", "RoleBinding", "ClusterRoleBinding", POD_SECURITY_ENFORCE_LABEL],
-  ...["ValidatingWebhookConfiguration", "ValidatingAdmissionPolicy", "ValidatingAdmissionPolicyBinding"],
-  ...["MutatingWebhookConfiguration", "MutatingAdmissionPolicy", "MutatingAdmissionPolicyBinding"],
+  "CustomResourceDefinition",
+  "APIService",
+  "CertificateSigningRequest",
+  "ReplicationController",
+  "Endpoints",
+  "RuntimeClass",
+  "runtimeClassName",
+  "Role",
+  "ClusterRole",
+  "RoleBinding",
+  "ClusterRoleBinding",
+  POD_SECURITY_ENFORCE_LABEL,
+  "ValidatingWebhookConfiguration",
+  "ValidatingAdmissionPolicy",
+  "ValidatingAdmissionPolicyBinding",
+  "MutatingWebhookConfiguration",
+  "MutatingAdmissionPolicy",
+  "MutatingAdmissionPolicyBinding",
 ];
 
 /**

@@ -71,7 +71,8 @@ function waitersFor(
     (claim) => !objects.some((one) => one.kind === "PersistentVolumeClaim" && keyOf(one) === claim),
   );
   const absent = missing.map((claim) => `. The claim ${claim} does not exist`).join("");
-  const [ofNodes, ofControllers]: Waiter[][] = [[], []];
+  const ofNodes: Waiter[] = [];
+  const ofControllers: Waiter[] = [];
   for (const { id, state, status } of standstill.processes) {
     if (state === null || status !== "up") continue;
     const now = standstill.nowOf(id);
@@ -122,7 +123,8 @@ function controllerWait(
   if (!started) return "waits for the first lists of its informers";
   if (mapHas(queue.processing, key)) return `waits for the answer to a request${remembers}`;
   if (mapHas(queue.dirty, key)) return `waits for a free worker${remembers}`;
-  const [due, failures = 0] = [mapGet(queue.dueOf, key), mapGet(queue.failures, key)];
+  const due = mapGet(queue.dueOf, key);
+  const failures = mapGet(queue.failures, key) ?? 0;
   if (due === undefined) return `does not have the key in its queue, so it waits for a watch event${remembers}`;
   const after = failures === 0 ? "" : `, after ${failures} failed syncs`;
   return `waits for its next sync in ${formatMicros(Math.max(0, due - now))}${after}${remembers}`;

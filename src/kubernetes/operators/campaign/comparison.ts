@@ -51,7 +51,8 @@ export function differenceInObjects(
     for (const [id, contents] of objects) groups.set(groupOf(id), [...(groups.get(groupOf(id)) ?? []), ...contents]);
     return groups;
   });
-  const [ofExistence, ofFields]: [string[], Difference[]] = [[], []];
+  const ofExistence: string[] = [];
+  const ofFields: Difference[] = [];
   for (const group of [...new Set([own!, ...others].flatMap((groups) => [...groups.keys()]))].sort()) {
     const found = own!.get(group) ?? [];
     const expected = others.map((groups) => groups.get(group) ?? []);

@@ -250,7 +250,8 @@ export class References {
     let recorder!: Recorder;
     let processes: readonly ProcessView<OperatorTypes>[] = [];
     const suite = recordingSuite(this.#parts, this.#ignored, (made, _, world) => {
-      [recorder, processes] = [made, world.processes];
+      recorder = made;
+      processes = world.processes;
       return { isBusy: () => false };
     });
     let repeatsRequest = false;

@@ -104,7 +104,12 @@ function App({ worker, title, isServed }: Properties) {
   return (
     <main class="play">
       <ControlBar
-        {...{ title, speed, isPaused, pace, saved, isServed }}
+        title={title}
+        speed={speed}
+        isPaused={isPaused}
+        pace={pace}
+        saved={saved}
+        isServed={isServed}
         nowMs={state.nowMs}
         onSpeed={(next) => {
           setSpeed(next);
@@ -237,7 +242,8 @@ function usePace(nowMs: number, setPace: (pace: number) => void): void {
     const timer = setInterval(() => {
       const now = performance.now();
       setPace((latest.current - before) / (now - at));
-      [before, at] = [latest.current, now];
+      before = latest.current;
+      at = now;
     }, 500);
     return () => clearInterval(timer);
   }, [setPace]);

@@ -5,17 +5,40 @@ const ROOT = "pkg/scheduler";
 const { replacing, before, after, first } = editsBelow(ROOT);
 
 const PLUGINS = [
-  ...["defaultbinder", "defaultpreemption", "helper", "imagelocality", "interpodaffinity", "nodeaffinity", "nodename"],
-  ...["nodeports", "noderesources", "nodeunschedulable", "nodevolumelimits", "podtopologyspread", "queuesort"],
-  ...["schedulinggates", "tainttoleration", "volumebinding", "volumerestrictions", "volumezone"],
+  "defaultbinder",
+  "defaultpreemption",
+  "helper",
+  "imagelocality",
+  "interpodaffinity",
+  "nodeaffinity",
+  "nodename",
+  "nodeports",
+  "noderesources",
+  "nodeunschedulable",
+  "nodevolumelimits",
+  "podtopologyspread",
+  "queuesort",
+  "schedulinggates",
+  "tainttoleration",
+  "volumebinding",
+  "volumerestrictions",
+  "volumezone",
 ];
 
 /** The fixes of these findings retry pods after an event that the scheduler ignores. */
 const MISSED_EVENTS = [
-  ...["disk-of-another-namespace", "kubernetes-139161", "kubernetes-141354", "kubernetes-141953"],
-  ...["node-for-an-avoided-pod", "pods-of-a-deleted-node-in-the-way", "room-of-a-pod-bound-elsewhere"],
-  ...["spread-after-a-node-is-excluded", "spread-waits-for-a-terminating-pod", "volume-limit-and-a-new-node"],
-  ...["driver-stops-publishing-capacity", "victim-takes-back-its-claim"],
+  "disk-of-another-namespace",
+  "kubernetes-139161",
+  "kubernetes-141354",
+  "kubernetes-141953",
+  "node-for-an-avoided-pod",
+  "pods-of-a-deleted-node-in-the-way",
+  "room-of-a-pod-bound-elsewhere",
+  "spread-after-a-node-is-excluded",
+  "spread-waits-for-a-terminating-pod",
+  "volume-limit-and-a-new-node",
+  "driver-stops-publishing-capacity",
+  "victim-takes-back-its-claim",
 ];
 
 export const SCHEDULER_SOURCE: RealSource = {
@@ -23,7 +46,11 @@ export const SCHEDULER_SOURCE: RealSource = {
   folder: "scheduler",
   root: ROOT,
   packages: [
-    ...["backend/cache", "backend/queue", "framework", "framework/preemption", "framework/runtime"],
+    "backend/cache",
+    "backend/queue",
+    "framework",
+    "framework/preemption",
+    "framework/runtime",
     ...PLUGINS.map((name) => `framework/plugins/${name}`),
   ],
   fixes: {

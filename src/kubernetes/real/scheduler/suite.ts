@@ -8,12 +8,27 @@ import { realScheduler } from "./machine.ts";
 
 /** These properties and situations read the model's cache, the order of its queue, or its notes. */
 const UNFIT = [
-  ...["cache-is-what-is-bound", "snapshots-are-fresh", "victims-go-first", "statuses-say-why"],
-  ...["nominations-follow-statuses", "queue-is-in-order", "retries-back-off", "retries-are-on-time", "waits-end"],
-  ...["no-pod-is-lost", "helpful-events-requeue"],
+  "cache-is-what-is-bound",
+  "snapshots-are-fresh",
+  "victims-go-first",
+  "statuses-say-why",
+  "nominations-follow-statuses",
+  "queue-is-in-order",
+  "retries-back-off",
+  "retries-are-on-time",
+  "waits-end",
+  "no-pod-is-lost",
+  "helpful-events-requeue",
   ...[
-    ...["bind-failed", "bind-unknown", "event-came-in-flight", "event-came-just-in-time", "event-was-no-hint"],
-    ...["backed-off", "leftover-flushed", "node-gone-with-pods", "volumes-bound-late"],
+    "bind-failed",
+    "bind-unknown",
+    "event-came-in-flight",
+    "event-came-just-in-time",
+    "event-was-no-hint",
+    "backed-off",
+    "leftover-flushed",
+    "node-gone-with-pods",
+    "volumes-bound-late",
   ].map((name) => `sometimes/${name}`),
 ].map((name) => `scheduler/${name}`);
 

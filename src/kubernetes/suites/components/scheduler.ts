@@ -247,7 +247,11 @@ export const ASPECTS: Readonly<Record<string, Aspect>> = {
 /** The aspects that interact with most others are drawn more often. */
 const anyAspect = fc.constantFrom(
   ...Object.keys(ASPECTS),
-  ...["resources", "taints", "podAntiAffinity", "spread", "spread"],
+  "resources",
+  "taints",
+  "podAntiAffinity",
+  "spread",
+  "spread",
 );
 
 const NAMESPACES = [

@@ -117,7 +117,8 @@ function removableObjects(scenario: ClusterScenario): RemovableParts<ClusterScen
       let gone = parts.filter((object) => !kept.includes(object));
       for (let count = -1; count !== gone.length; ) {
         const rest = without(gone);
-        [count, gone] = [gone.length, gone.filter((object) => !isReferenced(object, rest))];
+        count = gone.length;
+        gone = gone.filter((object) => !isReferenced(object, rest));
       }
       return without(gone);
     },

@@ -86,7 +86,8 @@ export function write(store: Store, given: KubeObject, isDeleted = false): Writt
 }
 
 /** The users of requests. The API validates the writes of components more strictly than those of a scenario's user. */
-export const [ADMIN, MANAGER_USER] = ["admin", "system:kube-controller-manager"];
+export const ADMIN = "admin";
+export const MANAGER_USER = "system:kube-controller-manager";
 
 const SERVER = "api";
 const STORE = "store";

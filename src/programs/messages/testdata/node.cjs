@@ -1,7 +1,8 @@
 // @ts-nocheck
 // A Maelstrom node for both workloads. n0 holds the keys, and answers the clients of all nodes. BUG names a mistake.
 const { BUG } = process.env;
-const [values, messages] = [new Map(), new Set()];
+const values = new Map();
+const messages = new Set();
 let id;
 
 const send = (dest, body, src = id) => console.log(JSON.stringify({ src, dest, body }));

@@ -443,7 +443,9 @@ describe.skipIf(!HAS_GO)("runs of Go programs", () => {
       run(mode, { config: { id: "reused", env: { VALUE: value } } }).printed;
     const running = vi.spyOn(Instance.prototype, "run");
     onTestFinished(() => running.mockRestore());
-    const [first, , again] = [trace("garbage,order", "a"), trace("garbage", "b"), trace("garbage,order", "c")];
+    const first = trace("garbage,order", "a");
+    trace("garbage", "b");
+    const again = trace("garbage,order", "c");
     expect(again).toEqual(first);
     expect(new Set(running.mock.contexts).size).toBe(1);
   });

@@ -120,8 +120,16 @@ for (const engine of ["postgres", "pglite"] as const)
       );
       const timeout = "57014 canceling statement due to statement timeout";
       expect(lines).toEqual([
-        ...["shop other", "after 0.2 s", timeout, "after 3 s", timeout, "after 1 s", "after 2 s"],
-        ...["lost: 25P03 terminating connection due to idle-in-transaction timeout", "after 2 s", "2"],
+        "shop other",
+        "after 0.2 s",
+        timeout,
+        "after 3 s",
+        timeout,
+        "after 1 s",
+        "after 2 s",
+        "lost: 25P03 terminating connection due to idle-in-transaction timeout",
+        "after 2 s",
+        "2",
       ]);
     });
 

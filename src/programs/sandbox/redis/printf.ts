@@ -32,7 +32,10 @@ function fixed(value: number, decimals: number): string {
 function exponential(value: number, decimals: number): string {
   let exponent = Number(value.toExponential(100).split("e")[1]);
   let digits = digitsOf(value, decimals - exponent).padStart(decimals + 1, "0");
-  if (digits.length > decimals + 1) [digits, exponent] = [digits.slice(0, -1), exponent + 1];
+  if (digits.length > decimals + 1) {
+    digits = digits.slice(0, -1);
+    exponent++;
+  }
   const power = `${exponent < 0 ? "-" : "+"}${String(Math.abs(exponent)).padStart(2, "0")}`;
   return `${digits[0]}${decimals === 0 ? "" : "."}${digits.slice(1)}e${power}`;
 }

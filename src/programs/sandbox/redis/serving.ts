@@ -80,10 +80,26 @@ function info(redis: Redis): string {
     return keys.length === 0 ? [] : [`db${i}:keys=${keys.length},expires=${expiring.length},avg_ttl=0`];
   });
   return [
-    ...["# Server", `redis_version:${VERSION}`, "redis_mode:standalone", "", "# Persistence", "loading:0", ""],
-    ...["# Replication", "role:master", "connected_slaves:0", "", "# Memory", "maxmemory_policy:noeviction", ""],
-    ...["# Clients", `connected_clients:${redis.clients.size}`, ""],
-    ...["# Keyspace", ...databases, ""],
+    "# Server",
+    `redis_version:${VERSION}`,
+    "redis_mode:standalone",
+    "",
+    "# Persistence",
+    "loading:0",
+    "",
+    "# Replication",
+    "role:master",
+    "connected_slaves:0",
+    "",
+    "# Memory",
+    "maxmemory_policy:noeviction",
+    "",
+    "# Clients",
+    `connected_clients:${redis.clients.size}`,
+    "",
+    "# Keyspace",
+    ...databases,
+    "",
   ].join("\r\n");
 }
 

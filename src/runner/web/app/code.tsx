@@ -67,7 +67,7 @@ export function StepPanel({ finder, first }: StepProperties) {
       {site === null ? (
         <p class="facts">The page has no source for the code of this step.</p>
       ) : (
-        <CallView {...{ finder, site }} onOpen={setSite} />
+        <CallView finder={finder} site={site} onOpen={setSite} />
       )}
     </>
   );
@@ -94,11 +94,11 @@ export function PropertyPanel({ finder, first, definition }: PropertyProperties)
     );
   return (
     <>
-      {site !== null && <CallView {...{ finder, site }} onOpen={setSite} />}
+      {site !== null && <CallView finder={finder} site={site} onOpen={setSite} />}
       {definition !== undefined && (
         <details open={site === null}>
           <summary>The whole property</summary>
-          <Excerpt {...{ lines }} at={definition} range={definitionAround(lines, definition.line)} />
+          <Excerpt lines={lines} at={definition} range={definitionAround(lines, definition.line)} />
         </details>
       )}
     </>
@@ -130,7 +130,13 @@ function CallView({ finder, site, onOpen }: CallProperties) {
         <b>{name}</b>
         {call.times > 1 && <small> (all {call.times} calls)</small>}
       </p>
-      <Excerpt {...{ lines, call, onOpen }} at={locationOf(site)} range={[withComment(lines, line), lastLine]} />
+      <Excerpt
+        lines={lines}
+        call={call}
+        onOpen={onOpen}
+        at={locationOf(site)}
+        range={[withComment(lines, line), lastLine]}
+      />
       <p class="facts legend">
         <span>
           <i class="ran" /> ran

@@ -91,7 +91,15 @@ export function Diagram({ view, recording, at, isStory, terms, onSelect }: Prope
       <div class="rows" ref={box} onScroll={measure} tabIndex={0}>
         {rows.length === 0 && <p class="facts">No event matches.</p>}
         <div style={{ height: `${rows.length * rowHeight}px` }}>
-          <Lines {...{ view, recording, first, last, width, lane, rowHeight }} />
+          <Lines
+            view={view}
+            recording={recording}
+            first={first}
+            last={last}
+            width={width}
+            lane={lane}
+            rowHeight={rowHeight}
+          />
           {visible.map((row, i) => (
             <button
               type="button"

@@ -56,7 +56,7 @@ export function startRunPage(
     try {
       const slice = run?.next() ?? { done: true as const, value: unpackRecording(data.recorded!) };
       if (slice.done === true) {
-        render(<App {...{ suite, data, extensions, probes }} first={slice.value} />, root);
+        render(<App suite={suite} data={data} extensions={extensions} probes={probes} first={slice.value} />, root);
         return;
       }
       wait(slice.value);
@@ -212,7 +212,15 @@ function App({ suite, data, extensions, probes, first }: AppProperties) {
         onSpan={setSpan}
         onMove={moveTo}
       />
-      <Toolbar {...{ recording, views, detail, filter }} onDetail={setDetail} onFilter={setFilter} onStep={stepBy}>
+      <Toolbar
+        recording={recording}
+        views={views}
+        detail={detail}
+        filter={filter}
+        onDetail={setDetail}
+        onFilter={setFilter}
+        onStep={stepBy}
+      >
         {changed !== null && (
           <button type="button" class="which" onClick={toggle}>
             {showsChanged ? "This is your changed run: show the original" : "Show the changed run"}
@@ -220,13 +228,23 @@ function App({ suite, data, extensions, probes, first }: AppProperties) {
         )}
       </Toolbar>
       <Diagram
-        {...{ view, recording, at }}
+        view={view}
+        recording={recording}
+        at={at}
         isStory={detail === "story"}
         terms={searchTermsOf(filter.query)}
         onSelect={(index) => setPlace(view.places[index]!)}
       />
       <SidePanel
-        {...{ suite, data, extensions, original, changed, recording, finder, tab, link }}
+        suite={suite}
+        data={data}
+        extensions={extensions}
+        original={original}
+        changed={changed}
+        recording={recording}
+        finder={finder}
+        tab={tab}
+        link={link}
         place={chosen}
         onTab={setTab}
         onGoTo={goTo}

@@ -100,7 +100,7 @@ export function SidePanel(properties: Properties) {
             {isViolation && property !== undefined && (
               <Where title="Property" site={null} location={property} onClick={() => onTab("code")} />
             )}
-            {link !== null && <EventLink key={link} {...{ link, event }} />}
+            {link !== null && <EventLink key={link} link={link} event={event} />}
           </dl>
         </>
       )}
@@ -111,14 +111,22 @@ export function SidePanel(properties: Properties) {
           </button>
         ))}
       </div>
-      {Panel !== undefined && <Panel {...{ recording, row, redact, onMove }} />}
+      {Panel !== undefined && <Panel recording={recording} row={row} redact={redact} onMove={onMove} />}
       {tab === "state" && row !== null && (
-        <StatePanel {...{ recording, row, onGoTo, topic, redact }} chosen={process} onChoose={setProcess} />
+        <StatePanel
+          recording={recording}
+          row={row}
+          onGoTo={onGoTo}
+          topic={topic}
+          redact={redact}
+          chosen={process}
+          onChoose={setProcess}
+        />
       )}
       {tab === "code" && finder !== null && (
         <section role="tabpanel" aria-label="Code" key={`${recording.result.hash} ${place}`}>
           {isViolation ? (
-            <PropertyPanel {...{ finder, definition }} first={failed} />
+            <PropertyPanel finder={finder} definition={definition} first={failed} />
           ) : code !== null ? (
             <StepPanel finder={finder} first={code} />
           ) : (
@@ -138,7 +146,17 @@ export function SidePanel(properties: Properties) {
             scenario to a file with <code>npx seatrial replay --save</code>, edit the file, and replay it.
           </p>
         ) : (
-          <WhatIf {...{ suite, data, original, changed, redact, yaml, onGoTo, onRun }} event={event} />
+          <WhatIf
+            suite={suite}
+            data={data}
+            original={original}
+            changed={changed}
+            redact={redact}
+            yaml={yaml}
+            onGoTo={onGoTo}
+            onRun={onRun}
+            event={event}
+          />
         )}
       </div>
     </aside>

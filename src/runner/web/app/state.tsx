@@ -49,12 +49,14 @@ export function StatePanel({ recording, row, chosen, onChoose, onGoTo, redact, t
         </select>
         {now === null && <b class="violated"> is not running</b>}
       </p>
-      <Log {...{ recording, row, id, onGoTo }} />
+      <Log recording={recording} row={row} id={id} onGoTo={onGoTo} />
       <Changes
         title={isRestarted ? "Changes by its restart" : "Changes by its last step"}
         changes={sortByRelevance(changes, topic)}
       />
-      {sender !== null && <Sent {...{ recording, redact, topic }} id={sender} event={row.sentEvent!} />}
+      {sender !== null && (
+        <Sent recording={recording} redact={redact} topic={topic} id={sender} event={row.sentEvent!} />
+      )}
       {now !== null && (
         <details class="tree" open={changes.length === 0}>
           <summary>Full state</summary>

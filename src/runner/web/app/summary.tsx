@@ -49,7 +49,7 @@ export function Summary({ data, scenario, recording, doneUs }: Properties) {
           Replaying the run … {doneUs > 0 && `${(doneUs / 1e6).toFixed(1)} s of simulated time so far`}
         </p>
       ) : (
-        <Facts {...{ data, scenario, recording }} />
+        <Facts data={data} scenario={scenario} recording={recording} />
       )}
     </header>
   );

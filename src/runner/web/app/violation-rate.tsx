@@ -145,7 +145,9 @@ export function ViolationOdds({ suite, shown, event, onStart, onGoTo }: Properti
           property is violated in {newest.violated} of {newest.runs} runs
         </p>
       )}
-      {isSearch && !isBusy && branches.length > 1 && <DecidingEvent {...{ branches, shown, onGoTo }} />}
+      {isSearch && !isBusy && branches.length > 1 && (
+        <DecidingEvent branches={branches} shown={shown} onGoTo={onGoTo} />
+      )}
     </section>
   );
 }

@@ -162,8 +162,8 @@ export function WhatIf({ suite, data, original, changed, event, redact, yaml, on
         </button>
       </p>
       {error !== null && <pre class="violated">{error}</pre>}
-      {changed !== null && error === null && <WhatIfOutcome {...{ original, changed, onGoTo }} />}
-      <ViolationOdds {...{ suite, shown, event, onGoTo }} onStart={() => isDraft && run()} />
+      {changed !== null && error === null && <WhatIfOutcome original={original} changed={changed} onGoTo={onGoTo} />}
+      <ViolationOdds suite={suite} shown={shown} event={event} onGoTo={onGoTo} onStart={() => isDraft && run()} />
     </section>
   );
 }

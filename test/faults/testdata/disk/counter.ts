@@ -6,7 +6,9 @@ import { setTimeout as sleep } from "node:timers/promises";
 const [mode, variant] = process.argv.slice(2);
 const hasBug = variant === "bug";
 const { O_CREAT, O_RDWR, O_SYNC } = fs.constants;
-const [FILE, PAGE, WRONG] = ["/data/counter", 4096, -1];
+const FILE = "/data/counter";
+const PAGE = 4096;
+const WRONG = -1;
 
 interface Mode {
   save(n: number): unknown;

@@ -126,7 +126,8 @@ const MODES = {
   async readsDuringSync() {
     const file = await fs.promises.open("/data/log", "w");
     const delayMs = Number(process.argv[3]);
-    let [visible, durable] = [0, 0];
+    let visible = 0;
+    let durable = 0;
     for (let version = 1; version <= 10; version++) {
       await file.write("x");
       if (hasBug) visible = version;

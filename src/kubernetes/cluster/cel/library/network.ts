@@ -66,11 +66,9 @@ function containing(passes: 2 | 3): Cost {
 }
 
 function addresses(): Overload[] {
-  const [unspecified, loopback, linkLocal] = [
-    ["0.0.0.0/32", "::/128"],
-    ["127.0.0.0/8", "::1/128"],
-    ["169.254.0.0/16", "fe80::/10"],
-  ] as const;
+  const unspecified = ["0.0.0.0/32", "::/128"];
+  const loopback = ["127.0.0.0/8", "::1/128"];
+  const linkLocal = ["169.254.0.0/16", "fe80::/10"];
   const isSpecial = isIn(...unspecified, ...loopback, ...linkLocal, "224.0.0.0/4", "ff00::/8", "255.255.255.255/32");
   const isLocalMulticast = isIn("224.0.0.0/24", ...[..."0123456789abcdef"].map((flags) => `ff${flags}2::/16`));
   const hasIp = ({ content }: Cidr, ip: Ip | string) =>

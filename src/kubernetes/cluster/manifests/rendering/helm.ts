@@ -82,7 +82,10 @@ function drawsAtEachUpgrade(template: string): boolean {
 
 function runHelm(path: string, options: HelmOptions): ToolResult {
   return runTool("helm", [
-    ...["template", "--include-crds", "--skip-tests", `--kube-version=${KUBERNETES_VERSION}`],
+    "template",
+    "--include-crds",
+    "--skip-tests",
+    `--kube-version=${KUBERNETES_VERSION}`,
     // Without a cluster, Helm knows no kinds, and charts that ask for one fall back to versions that are gone.
     `--api-versions=${STORED_RESOURCES.map(({ apiVersion, kind }) => `${apiVersion}/${kind}`).join()}`,
     `--namespace=${options.namespace ?? "default"}`,
@@ -90,7 +93,9 @@ function runHelm(path: string, options: HelmOptions): ToolResult {
     ...(options.isUpgrade ? ["--is-upgrade"] : []),
     ...(options.values ?? []).map((file) => `--values=${file}`),
     ...(options.set ?? []).map((value) => `--set=${value}`),
-    ...["--", options.release ?? releaseNameOf(path), resolve(path)],
+    "--",
+    options.release ?? releaseNameOf(path),
+    resolve(path),
   ]);
 }
 

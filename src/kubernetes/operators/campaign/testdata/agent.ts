@@ -74,7 +74,8 @@ async function failOver(widget: Json): Promise<void> {
   if (isRunning) return role ?? setStatus(widget, { role: "leader" });
   // The pod stops slowly enough for a poll to notice.
   const spec = { containers: [{ name: "main", image: "store:1", lifecycle: { preStop: { sleep: { seconds: 6 } } } }] };
-  const [metadata, labels] = [{ name }, { app: name }];
+  const metadata = { name };
+  const labels = { app: name };
   const set = { metadata, spec: { selector: { matchLabels: labels }, template: { metadata: { labels }, spec } } };
   if (role === "leader" && (BUG !== "tries-once" || !handled.has(name))) {
     handled.add(name);

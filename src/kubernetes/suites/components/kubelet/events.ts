@@ -13,7 +13,9 @@ import { IMAGES } from "../../shared/workloads.ts";
 import { applying, deleting, patching, reporting } from "../changes.ts";
 import { GATE, NODE_LABELS, TAINT } from "./pods.ts";
 
-export const [NODE, KUBELET, RUNTIME] = ["node-1", "kubelet-1", "runtime-1"];
+export const NODE = "node-1";
+export const KUBELET = "kubelet-1";
+export const RUNTIME = "runtime-1";
 
 /** Returns the time of an event, given the focus of its run: a moment around which events coincide. */
 export type Time = (focusMs: number) => number;

@@ -69,7 +69,8 @@ function responseParser(
 ): Parser {
   const HTTPParser = HOST_SERVICES.httpParser.HTTPParser as ParserClass;
   const parser = new HTTPParser();
-  let [status, fields]: [number, string[]] = [0, []];
+  let status = 0;
+  let fields: string[] = [];
   parser.initialize(HTTPParser.RESPONSE, {}, maxHeaderSize, 0);
   parser[HTTPParser.kOnHeaders!] = (some: string[]) => fields.push(...some);
   parser[HTTPParser.kOnHeadersComplete!] = (...args: unknown[]) => {

@@ -238,7 +238,8 @@ export class Kernel {
       this.#trailing.push({ kind: "note", name: "exit" });
     }
     const effects = [...this.#effects, ...this.#trailing, ...this.#armTimer()];
-    [this.#effects, this.#trailing] = [[], []];
+    this.#effects = [];
+    this.#trailing = [];
     return effects;
   }
 

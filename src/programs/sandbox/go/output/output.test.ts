@@ -32,12 +32,13 @@ describe("log entries", () => {
 
   test("about a panic that client-go only logs do not call it recovered", () => {
     const stack = [
-      ...[
-        "goroutine 7 [running]:",
-        "k8s.io/apimachinery/pkg/util/runtime.handleCrash()",
-        "\tk8s.io/apimachinery@v0.35.4/runtime.go:107",
-      ],
-      ...["panic({0x1, 0x2})", "\truntime/panic.go:860", "main.onUpdate()", "\texample.com/app/main.go:9"],
+      "goroutine 7 [running]:",
+      "k8s.io/apimachinery/pkg/util/runtime.handleCrash()",
+      "\tk8s.io/apimachinery@v0.35.4/runtime.go:107",
+      "panic({0x1, 0x2})",
+      "\truntime/panic.go:860",
+      "main.onUpdate()",
+      "\texample.com/app/main.go:9",
     ];
     const line = JSON.stringify({
       level: "error",

@@ -60,8 +60,10 @@ export function instrument(module: Buffer): Buffer {
   const tick = indexOf(imports, "sim.tick");
   const memory = { sizeFunction: indexOf(names, "runtime.currentMemory"), pages: initialPages(sections) };
   const exported = (name: string, kind: number, index: number) => [
-    ...[name.length, ...Buffer.from(name)],
-    ...[kind, ...encodeNumber(index)],
+    name.length,
+    ...Buffer.from(name),
+    kind,
+    ...encodeNumber(index),
   ];
   const exports = [
     ...Object.entries(GLOBAL).map(([name, index]) => exported(name, 3, index)),
@@ -137,7 +139,8 @@ function instrumentCode(
     const start = reader.at;
     const end = reader.at + size;
     for (let groups = reader.number(); groups > 0; groups--, reader.at++) reader.number();
-    let [at, added]: [number, readonly number[]] = [reader.at, []];
+    let at = reader.at;
+    let added: readonly number[] = [];
     const loop = endOfLoopHeader(code, at);
     if (loop !== null) shortenForwardJumps(code, loop);
     if (index === memory.sizeFunction) {

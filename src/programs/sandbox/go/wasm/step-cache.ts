@@ -166,7 +166,9 @@ export class StepCursor {
       const checkpoint = this.#cache.checkpointAfter(step);
       if (checkpoint !== undefined) {
         this.#instance.restore(checkpoint);
-        [this.#executed, this.#saved, this.#unsavedTicks] = [step, checkpoint, 0];
+        this.#executed = step;
+        this.#saved = checkpoint;
+        this.#unsavedTicks = 0;
         break;
       }
       skipped.push(step);

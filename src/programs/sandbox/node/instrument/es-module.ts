@@ -40,7 +40,9 @@ export function rewriteEsModule(source: string, program: SyntaxNode) {
   const locals: (readonly [exported: string, local: string])[] = [];
   const forwarded: ModuleShape["forwarded"][number][] = [];
   const stars: number[] = [];
-  const [opening, inner, closing]: Insertion[][] = [[], [], []];
+  const opening: Insertion[] = [];
+  const inner: Insertion[] = [];
+  const closing: Insertion[] = [];
   const blanks: (readonly [start: number, end: number, text: string])[] = [];
   /** The module's statements and expressions that remain after the import and export syntax is removed. */
   const code: SyntaxNode[] = [];

@@ -10,7 +10,8 @@ import { atBodyStart, childrenOf, FUNCTIONS, LOOPS, type SyntaxNode } from "../.
  * @returns the insertions at the start of bodies, and the closing brackets after bodies that are not blocks
  */
 export function findTicks(program: SyntaxNode, first: number): Record<"opening" | "closing", readonly Insertion[]> {
-  const [opening, closing]: Insertion[][] = [[], []];
+  const opening: Insertion[] = [];
+  const closing: Insertion[] = [];
   let ticks = first;
 
   /**

@@ -71,8 +71,11 @@ export function createFiles(
    * instead: the names, their types, the number of names in each directory, and the directories.
    */
   function listTree(root: Path, _encoding: unknown, withTypes: boolean) {
-    const [paths, names, directories]: string[][] = [[], [], [""]];
-    const [types, counts]: number[][] = [[], []];
+    const paths: string[] = [];
+    const names: string[] = [];
+    const directories: string[] = [""];
+    const types: number[] = [];
+    const counts: number[] = [];
     // The loop also visits the directories that it adds.
     for (const directory of directories) {
       const [found, kinds] = binding.readdir(directory === "" ? root : `${root}/${directory}`, "utf8", true) as Listing;

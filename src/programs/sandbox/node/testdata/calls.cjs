@@ -113,7 +113,8 @@ const KINDS = {
     return Promise.all(["127.0.0.2", "0.0.0.0", "203.0.113.9"].map(outcomeAt));
   },
   async datagrams() {
-    const [server, client] = [dgram.createSocket("udp4").unref(), dgram.createSocket("udp4")];
+    const server = dgram.createSocket("udp4").unref();
+    const client = dgram.createSocket("udp4");
     const unbound = errorsOf(
       () => server.address(),
       () => server.setBroadcast(true),

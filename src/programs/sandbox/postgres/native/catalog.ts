@@ -163,6 +163,10 @@ export function catalogChanges(major: number): string {
     ...(major >= 15 ? [`GRANT SET ON PARAMETER ${settable.join(", ")} TO ${OWNER};`] : []),
     replace("pg_backend_pid()", "int", "STABLE", "seatrial_fact(4)"),
     define("seatrial_fact(int)", "bigint", "STABLE SECURITY DEFINER", `split_part(${FILE}, ',', $1)::bigint`),
-    ...[...TIME, ...PROCESSES, ...RANDOMNESS, ...(major >= 18 ? SINCE_18 : []), ...EXTENSIONS],
+    ...TIME,
+    ...PROCESSES,
+    ...RANDOMNESS,
+    ...(major >= 18 ? SINCE_18 : []),
+    ...EXTENSIONS,
   ].join("\n");
 }

@@ -84,10 +84,15 @@ describe.skipIf(!hasPostgres)("a real Postgres", () => {
       a.end();
       console.log(await one(await connect(), "SELECT pg_advisory_lock(1)::text = ''"));`);
     expect(lines).toEqual([
-      ...["55P03 canceling statement due to lock timeout", "after 1.5 s"],
-      ...["57014 canceling statement due to statement timeout", "after 2 s"],
-      ...["57014 canceling statement due to user request", "after 3 s"],
-      ...["57P01 terminating connection due to administrator command", "after 0.5 s", "true"],
+      "55P03 canceling statement due to lock timeout",
+      "after 1.5 s",
+      "57014 canceling statement due to statement timeout",
+      "after 2 s",
+      "57014 canceling statement due to user request",
+      "after 3 s",
+      "57P01 terminating connection due to administrator command",
+      "after 0.5 s",
+      "true",
     ]);
   });
 

@@ -328,7 +328,9 @@ export class Session {
     let awaited = this.#proceedBackend();
     if (awaited === null) backend.send(messages);
     let isFatal = messages[0]?.kind === "X";
-    for (let [pollMs, silentMs] = [POLL_MS_MIN, 0]; ; ) {
+    let pollMs = POLL_MS_MIN;
+    let silentMs = 0;
+    for (;;) {
       for (const [i, arrived] of backend.received.entries()) {
         const fields = arrived.kind === "E" || arrived.kind === "N" ? fieldsOf(arrived) : null;
         if (fields?.C === REQUEST_CODE) {
@@ -348,8 +350,12 @@ export class Session {
       if (await backend.change(pollMs)) continue;
       if (awaited === null && (await this.#around.isBlocked(this))) {
         awaited = await this.#awaitLock();
-        [pollMs, silentMs] = [POLL_MS_MIN, 0];
-      } else [pollMs, silentMs] = [Math.min(2 * pollMs, POLL_MS_MAX), silentMs + pollMs];
+        pollMs = POLL_MS_MIN;
+        silentMs = 0;
+      } else {
+        silentMs += pollMs;
+        pollMs = Math.min(2 * pollMs, POLL_MS_MAX);
+      }
       if (silentMs > REAL_LIMIT_MS)
         throw new Error(`a statement takes more than ${REAL_LIMIT_MS / 1000} s of real time`);
     }

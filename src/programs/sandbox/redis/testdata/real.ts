@@ -12,7 +12,8 @@ export type Parsed = readonly [sign: string, content: string | readonly Parsed[]
 export function parseReply(bytes: string, at = 0): readonly [Parsed, number] | null {
   const end = bytes.indexOf("\r\n", at);
   if (end === -1) return null;
-  const [sign, line] = [bytes[at]!, bytes.slice(at + 1, end)];
+  const sign = bytes[at]!;
+  const line = bytes.slice(at + 1, end);
   let next = end + 2;
   if (!"$*%~".includes(sign)) return [[sign, line], next];
   if (line === "-1") return [["_", ""], next];

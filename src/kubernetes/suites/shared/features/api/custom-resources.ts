@@ -32,7 +32,8 @@ export function definitionNames(context: FeatureContext): Arbitrary<ClusterPart>
   const wishes = [
     ...["bolt", "bt", "parts"].flatMap((name) => [{ plural: name }, { singular: name }, { shortNames: ["nt", name] }]),
     ...["Bolt", "BoltList", "Bolts"].flatMap((name) => [{ kind: name }, { listKind: name }]),
-    ...[{ singular: "bolts" }, { categories: ["parts", "bolt"] }],
+    { singular: "bolts" },
+    { categories: ["parts", "bolt"] },
   ];
   const request = fc
     .tuple(weighted([6, group], [1, `other.${group}`]), fc.constantFrom(...wishes))

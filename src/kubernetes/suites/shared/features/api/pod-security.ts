@@ -103,11 +103,9 @@ const CHANGES: readonly object[] = [
   ...SPEC_CHANGES.map(inSpec),
   ...["hostPID", "hostIPC"].flatMap((field) => [true, false].map((value) => inSpec({ [field]: value }))),
   ...[SAFE_VOLUMES, { nfs: { server: "a", path: "/" } }].map(mounting),
-  ...[
-    sysctls(...SAFE_SYSCTLS.get(0)!),
-    sysctls("kernel.msgmax"),
-    sysctls("kernel.shm_rmid_forced", "net.core.somaxconn"),
-  ],
+  sysctls(...SAFE_SYSCTLS.get(0)!),
+  sysctls("kernel.msgmax"),
+  sysctls("kernel.shm_rmid_forced", "net.core.somaxconn"),
   ...PROFILES.flatMap((appArmorProfile) => ofEither({ appArmorProfile })),
   ...["unconfined", "runtime/default", "localhost/a", ""].map((value) =>
     annotated(`${APPARMOR_ANNOTATION_PREFIX}main`, value),
