@@ -14,7 +14,10 @@ export class SkipReporter implements Reporter {
   readonly #isStrict: boolean;
   #vitest!: Vitest;
 
-  /** @param isStrict whether a skipped test fails the run, unless it lacks the test data or runs only on request */
+  /**
+   * @param isStrict whether a skipped test fails the run, unless it runs only on request, or lacks the test data while
+   *   SEATRIAL_TEST_DATA is not set
+   */
   constructor(isStrict: boolean) {
     this.#isStrict = isStrict;
   }
