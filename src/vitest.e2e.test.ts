@@ -133,11 +133,17 @@ test("Vitest fails a simulation that never ran, and replays a file that needs it
     "alias.test.mjs",
     "seatrial/vitest",
     `import { simulate as define } from "seatrial";
+    import { assertScenario, fc, scenarios } from "seatrial/vitest";
     import { expect, test } from "vitest";
     simulate("alias (1)", tally, { runs: 3 });
     const asserting = always("asserts", (nodes) => expect(nodes.length).toBeLessThan(2));
     simulate("asserting", { ...tally, properties: [asserting] }, { runs: 3 });
     test("awaited", async () => { await define("a", tally); });
+    test("only read", () => void define("d", tally).name);
+    test("copied", () => {
+      const suite = { ...define("e", sound) };
+      assertScenario(suite, fc.sample(scenarios(suite), { seed: 1, numRuns: 1 })[0]);
+    });
     test("nested", () => { simulate("b", tally); });
     test("valid", () => expect(() => define("c", tally)).not.toThrow());`,
     "@tally",
@@ -149,12 +155,15 @@ test("Vitest fails a simulation that never ran, and replays a file that needs it
     "alias (1)": expect.stringContaining("VIOLATED"),
     asserting: "passed",
     awaited: expect.stringContaining("never ran"),
+    "only read": expect.stringContaining("never ran"),
+    copied: "passed",
     nested: expect.stringMatching(/^failed/),
     valid: "passed",
   });
   rmSync(project.at("reports"), { recursive: true });
   const replayed = vitest(...split(/npx vitest (.*)/.exec(tests["alias (1)"]!)![1]!));
   expect(replayed.tests).toMatchObject({ "alias (1)": expect.stringContaining("VIOLATED"), valid: "skipped" });
+  expect(vitest("run", "unused.test", "--pool=vmThreads").tests["unused.test.mjs"]).toContain("never ran");
 });
 
 test.each([

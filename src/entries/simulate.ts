@@ -10,7 +10,7 @@ import { watchedCalls } from "../api/contract/watched-calls.ts";
 import { partsLeftOutOf } from "../api/left-out.ts";
 import type { Machines } from "../api/machines/types.ts";
 import { refuseDroppedProperties } from "../api/mistakes/dropped-properties.ts";
-import { expectUse } from "../api/mistakes/unused-simulations.ts";
+import { expectRun } from "../api/mistakes/unused-simulations.ts";
 import { check, MIXED_FIELDS } from "../api/options.ts";
 import {
   type MachineOptions,
@@ -110,22 +110,30 @@ export function defineSimulation(
     Object.assign(suite, { obligations: { ...suite.obligations, ...countOf("fault/any") } });
   const leftOut = [...(suite.leftOut ?? []), ...partsLeftOutOf(simulation)];
   if (leftOut.length > 0) Object.assign(suite, { leftOut });
-  watchForEndlessCalls(suite, simulation);
+  let hasRun = false;
+  const subject = endlessCallSubjectOf(suite, simulation);
+  beforeEachRun(suite, () => {
+    hasRun = true;
+    watchCalls(watchedCalls, subject);
+  });
   registerSimulation(suite, place);
-  if (place !== undefined) expectUse(suite, place, called !== simulate);
+  if (place !== undefined) expectRun(suite.summary, place, called !== simulate, () => hasRun);
   return suite;
 }
 
-/** Makes each thread that runs the suite end the endless calls of its machines and conditions. */
-function watchForEndlessCalls(suite: AnySuite, simulation: { readonly stepLimitMs?: number }): void {
-  const { name, system } = suite;
+/** The settings with which a thread that runs the suite ends the endless calls of its machines and conditions. */
+function endlessCallSubjectOf({ name }: AnySuite, simulation: { readonly stepLimitMs?: number }) {
   const isOfProgram = "program" in simulation || "cluster" in simulation;
-  const subject = { name, limitMs: simulation.stepLimitMs, mayLowerLimit: !isOfProgram };
-  const watchedSystem: AnySuite["system"] = (scenario) => {
-    watchCalls(watchedCalls, subject);
+  return { name, limitMs: simulation.stepLimitMs, mayLowerLimit: !isOfProgram };
+}
+
+/** Every run and every search begins with a call of `system`, also in a spread copy of the suite. */
+function beforeEachRun(suite: AnySuite, prepare: () => void): void {
+  const { system } = suite;
+  suite.system = (scenario) => {
+    prepare();
     return system.call(suite, scenario);
   };
-  Object.assign(suite, { system: watchedSystem });
 }
 
 function suiteFor(

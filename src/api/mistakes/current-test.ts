@@ -11,6 +11,27 @@ export const worker = globalThis as {
   };
 };
 
+/**
+ * Returns the module `vitest` if Vitest runs a test file in this thread. The main entry point cannot await its import.
+ *
+ * @param from a file of the user's project
+ */
+export function runningVitest(from: string): typeof Vitest | undefined {
+  if (process.env["VITEST_WORKER_ID"] === undefined) return undefined;
+  try {
+    const { dirname, resolve } = process.getBuiltinModule("node:path");
+    const require = process.getBuiltinModule("node:module").createRequire(resolve(from));
+    // Vitest's entry point for `require` only throws, but Node can require the one for `import`.
+    const manifest = require.resolve("vitest/package.json");
+    const vitest: typeof Vitest = require(resolve(dirname(manifest), require(manifest).exports["."].import.default));
+    if (vitest.expect.getState().testPath !== undefined) return vitest;
+  } catch {
+    // Vitest throws in a worker or a child process of a test, which only inherits the variable.
+  }
+  // The pools `vmThreads` and `vmForks` load their own copy of Vitest, which `require` cannot reach.
+  return currentTestFile() === undefined ? undefined : worker.__vitest_index__;
+}
+
 /** Returns the absolute path of the file that Vitest is running in this thread, if there is one. */
 export function currentTestFile(): string | undefined {
   return worker.__vitest_worker__?.filepath;

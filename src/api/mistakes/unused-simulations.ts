@@ -1,59 +1,64 @@
-/** Fails a test or a script that defines a simulation and then does nothing with it. */
+/** Fails a test or a script that defines a simulation and never runs it. */
 import type * as Vitest from "vitest";
 import { loadingState, type Place } from "../../engine/harness/suite/registry.ts";
-import type { AnySuite } from "../../engine/harness/suite/suite.ts";
 import { printable } from "../../engine/narration/text.ts";
-import { currentTestFile, worker } from "./current-test.ts";
+import { runningVitest } from "./current-test.ts";
 
 const TEST_FILE = /\.(?:test|spec)\.\w+$/;
 
 interface Watched {
   readonly message: string;
-  isUsed: boolean;
+  hasRun(): boolean;
 }
 
 const untilExit: Watched[] = [];
 
 /**
- * Reports a simulation of which nobody has read any field by the end of its test, its test file or the process. A
- * module that is merely imported is left alone, because its importer may only want the machine.
+ * Reports a simulation that has made no run by the end of its test, its test file or the process. A module that is
+ * merely imported is left alone, because its importer may only want the machine.
  *
  * @param isTest whether the simulation comes from `seatrial/vitest`
  */
-export function expectUse(suite: AnySuite, { file, line }: Place, isTest: boolean): void {
+export function expectRun(name: string, { file, line }: Place, isTest: boolean, hasRun: () => boolean): void {
   if (loadingState() === "loading" || globalThis.process?.getBuiltinModule === undefined) return;
-  const watch = (advice: string) =>
-    watchFields(
-      suite,
-      printable(`${file}:${line}: the simulation ${JSON.stringify(suite.summary)} never ran: ${advice}`),
-    );
-  const testFile = currentTestFile();
-  if (testFile !== undefined) {
+  const watch = (advice: string): Watched => ({
+    message: printable(`${file}:${line}: the simulation ${JSON.stringify(name)} never ran: ${advice}`),
+    hasRun,
+  });
+  const vitest = runningVitest(file);
+  if (vitest !== undefined) {
     const advice = 'import simulate from "seatrial/vitest", and call it outside any test';
-    if (!isTest) expectUseInVitest(() => watch(advice), isSameFile(file, testFile));
+    if (!isTest) expectRunInVitest(vitest, watch(advice), file);
   } else if (loadingState() === "done")
-    expectUseBeforeExit(watch("it was defined after its module had loaded; await the function that defines it"));
+    expectRunBeforeExit(watch("it was defined after its module had loaded; await the function that defines it"));
   else if (isTest || TEST_FILE.test(file) || isMainScript(file))
-    expectUseBeforeExit(watch(`run it with ${isTest ? "npx vitest run, or with " : ""}npx seatrial run ${file}`));
+    expectRunBeforeExit(watch(`run it with ${isTest ? "npx vitest run, or with " : ""}npx seatrial run ${file}`));
 }
 
-function expectUseInVitest(watch: () => Watched, isInTestFile: boolean): void {
-  const { __vitest_index__: vitest, __vitest_worker__: state } = worker;
-  const task = state?.current;
-  if (task?.type === "test") {
-    const watched = watch();
-    task.context.onTestFinished(() => {
-      // A test with assertions of its own may only want to know whether the options are valid.
-      const hasAsserted = [vitest?.expect, task.context.expect].some((one) => one?.getState().assertionCalls);
-      if (!watched.isUsed && !hasAsserted && task.result?.state === "pass") throw new Error(watched.message);
-    });
-  } else if (isInTestFile) {
-    const watched = watch();
-    vitest?.afterAll(() => {
-      // A test that was skipped or has failed might have used the simulation.
-      const group = state?.current;
-      if (!watched.isUsed && group !== undefined && hasPassed(group.file)) throw new Error(watched.message);
-    });
+function expectRunInVitest(vitest: typeof Vitest, { message, hasRun }: Watched, file: string): void {
+  const isInTest = whenTestFinishes(vitest, ({ task, expect }) => {
+    // A test with assertions of its own may only want to know whether the options are valid.
+    const hasAsserted = [vitest.expect, expect].some((one) => one.getState().assertionCalls);
+    if (!hasRun() && !hasAsserted && hasPassed(task)) throw new Error(message);
+  });
+  if (isInTest || !isSameFile(file, vitest.expect.getState().testPath!)) return;
+  let testFile: Vitest.RunnerTask | undefined;
+  vitest.afterEach(({ task }) => {
+    testFile = task.file;
+  });
+  vitest.afterAll(() => {
+    // A test that was skipped or has failed might have run the simulation.
+    if (!hasRun() && (testFile === undefined || hasPassed(testFile))) throw new Error(message);
+  });
+}
+
+/** Returns false if no test is running. */
+function whenTestFinishes(vitest: typeof Vitest, check: (context: Vitest.TestContext) => void): boolean {
+  try {
+    vitest.onTestFinished(check);
+    return true;
+  } catch {
+    return false;
   }
 }
 
@@ -61,30 +66,14 @@ function hasPassed(task: Vitest.RunnerTask): boolean {
   return task.type === "test" ? task.result?.state === "pass" : task.tasks.every(hasPassed);
 }
 
-function expectUseBeforeExit(watched: Watched): void {
+function expectRunBeforeExit(watched: Watched): void {
   if (untilExit.push(watched) > 1) return;
   process.once("exit", (status) => {
     // A script may choose one of several simulations.
-    if (status !== 0 || untilExit.some(({ isUsed }) => isUsed)) return;
+    if (status !== 0 || untilExit.some(({ hasRun }) => hasRun())) return;
     for (const { message } of untilExit) process.stderr.write(`seatrial: ${message}\n`);
     process.exitCode = 2;
   });
-}
-
-/** Notices the first access to a field of a suite. From then on, its fields are plain again. */
-function watchFields(suite: AnySuite, message: string): Watched {
-  const watched = { message, isUsed: false };
-  const plain = Object.getOwnPropertyDescriptors(suite);
-  const restore = () => {
-    watched.isUsed = true;
-    return Object.defineProperties(Object.isSealed(suite) ? {} : suite, plain);
-  };
-  for (const key of Object.keys(plain))
-    Object.defineProperty(suite, key, {
-      get: () => Reflect.get(restore(), key),
-      set: (value) => Reflect.set(restore(), key, value),
-    });
-  return watched;
 }
 
 function isMainScript(file: string): boolean {
