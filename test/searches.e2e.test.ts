@@ -203,7 +203,7 @@ describe("a campaign with only one search", () => {
     );
   });
 
-  test("says what it has left out, also after its shards are merged", async () => {
+  test("says what it has run, also after its shards are merged", async () => {
     const of = (name: string, ...more: readonly string[]) =>
       only(broken, "component-runs", "--component", name, ...more);
     const whole = await of("idle");
@@ -213,7 +213,7 @@ describe("a campaign with only one search", () => {
       (await inProcess(["report", one.file, two.file, "--format", "json"], broken.top)).stdout,
     );
     expect([whole.status, factsOf(merged.suites[0]!)]).toEqual([0, factsOf(whole.read())]);
-    expect(merged.extent).toContain("without generated runs or faults or the corpus or components other than idle");
+    expect(merged.extent).toMatch(/with only \d+ component runs of idle, without faults$/);
     const other = await of("busy", "--shard", "2/2", "--no-shrink");
     expect((await inProcess(["report", one.file, other.file], broken.top)).stderr).toContain(
       "expected --component idle",

@@ -7,6 +7,7 @@ import type { CampaignPlan } from "../engine/harness/campaign/campaign.ts";
 import { decodeVariant, type RealComponents } from "../engine/harness/edits/variant.ts";
 import type { Scenario } from "../engine/harness/suite/scenario.ts";
 import type { AnySuite } from "../engine/harness/suite/suite.ts";
+import { otherComponents, THE_CORPUS } from "../engine/harness/verdict/extent.ts";
 import { pluralize } from "../engine/narration/numbers.ts";
 import { printable } from "../engine/narration/text.ts";
 import { findingsForWorkers, loadFindings } from "./bugs/known-findings.ts";
@@ -180,8 +181,7 @@ function withCorpus(
     );
   if (shard.index > 0) return { suite, plan, corpus: [], unreadable: [] };
   const stored = options.searchCorpus === undefined ? [] : readSearchCorpus(options.searchCorpus, suite);
-  const others = plan.component === undefined ? [] : [`components other than ${plan.component}`];
-  const scope = { leftOut: ["the corpus", ...others] };
+  const scope = { leftOut: [THE_CORPUS, ...otherComponents(plan.component)] };
   if (!options.corpus || plan.searches !== undefined) return { suite, plan, corpus: stored, unreadable: [], scope };
   const named = findScenarios(suites, suite, module, profile.regressionsOnly || options.manifests !== undefined);
   if (options.manifests !== undefined)

@@ -121,8 +121,8 @@ function propertyCase(suite: SuiteResult, property: SuiteResult["properties"][nu
 }
 
 /** JUnit has no verdict line, so a limited pass gets a skipped test case that CI servers list by its name. */
-function extentCases(suite: SuiteResult, { shard }: CampaignResult): Case[] {
-  const extent = suite.verdict === "holds" ? extentOf({ suites: [suite], shard }) : "";
+function extentCases(suite: SuiteResult, result: CampaignResult): Case[] {
+  const extent = suite.verdict === "holds" ? extentOf({ ...result, suites: [suite] }) : "";
   return extent === "" ? [] : [skippedCase(`holds ${extent}`, "the rest was not tested")];
 }
 

@@ -3,6 +3,7 @@ import { formatCount, pluralize } from "../../narration/numbers.ts";
 import { joinNames } from "../../narration/text.ts";
 import { sumBy } from "../../simulator/collections.ts";
 import { boundOf } from "../campaign/fault-plan.ts";
+import { addSearchRows, lacksMainSearch } from "../campaign/search-rows.ts";
 import type { CampaignResult, SuiteResult } from "../results/result.ts";
 import { decideSuite } from "./decisions.ts";
 import { preexistingSuffix } from "./preexisting.ts";
@@ -12,10 +13,31 @@ import { isVerification } from "./verification.ts";
  * Says how far a pass goes, as in `for 3 of 14 fault points, without the corpus`. Returns an empty text for a whole
  * campaign of at least the default size.
  */
-export function extentOf({ suites, shard }: Pick<CampaignResult, "suites" | "shard">): string {
+export function extentOf({ suites, shard, component }: Pick<CampaignResult, "suites" | "shard" | "component">): string {
   if (shard.of > 1) return `for part ${shard.index + 1} of ${shard.of}`;
-  const limits = limitsOf(suites.flatMap((suite) => decideSuite(suite, { shard }).unmet));
-  return [...sizeOf(suites), ...limits].join(", ");
+  const unmet = suites.flatMap((suite) => decideSuite(suite, { shard }).unmet);
+  if (suites.length === 0 || !suites.every(({ searches }) => lacksMainSearch(searches)))
+    return [...sizeOf(suites), ...limitsOf(unmet)].join(", ");
+  // A campaign that is limited to a side search names that search, instead of everything that it has left out.
+  const implied = [THE_CORPUS, ...otherComponents(component)];
+  const others = unmet.filter(({ id, subject }) => id !== "search/attempted" && !implied.includes(subject));
+  return [...sizeOf(suites), `with only ${describeAttempts(suites, component)}`, ...limitsOf(others)].join(", ");
+}
+
+/** The names under which a result lists the parts that `--search` and `--component` leave out. */
+export const THE_CORPUS = "the corpus";
+
+export function otherComponents(component: string | undefined): readonly string[] {
+  return component === undefined ? [] : [`components other than ${component}`];
+}
+
+function describeAttempts(suites: readonly SuiteResult[], component: string | undefined): string {
+  const rows = addSearchRows(
+    [],
+    suites.flatMap(({ searches = [] }) => searches),
+  ).filter(({ attempts }) => attempts > 0);
+  const made = joinNames(rows.map(({ attempts, noun }) => pluralize(attempts, noun)));
+  return component === undefined ? made : `${made} of ${component}`;
 }
 
 function sizeOf(suites: readonly SuiteResult[]): readonly string[] {
@@ -57,7 +79,7 @@ export function describeTested({ suites }: Pick<CampaignResult, "suites">): stri
 }
 
 /** Returns the words that follow the verdict: the extent and the subject of a pass, and any pre-existing violations. */
-export function verdictSuffix(result: Pick<CampaignResult, "suites" | "shard" | "verdict">): string {
+export function verdictSuffix(result: Pick<CampaignResult, "suites" | "shard" | "component" | "verdict">): string {
   const preexisting = preexistingSuffix(result.suites, result.verdict);
   if (result.verdict !== "holds") return preexisting;
   const extent = extentOf(result);

@@ -41,6 +41,18 @@ test.each<[string, Partial<SuiteResult>, Partial<CampaignResult>?]>([
   ["for part 1 of 2", { plannedRuns: 40 }, { shard: { index: 0, of: 2 } }],
   ["for 2 corpus files", { runs: 0, plannedRuns: 0, searches: [] }],
   ["without walks or the corpus", { searches: [MAIN, WALKS], leftOut: ["the corpus"] }],
+  [
+    "with only 240 component runs of job, without the longest timers",
+    {
+      searches: [
+        { ...MAIN, attempts: 0, omitted: "--component" },
+        { ...WALKS, omitted: "--component" },
+        { ...NO_ATTEMPTS, name: "component-runs", noun: "component run", attempts: 240 },
+      ],
+      leftOut: ["the corpus", "components other than job", "the longest timers"],
+    },
+    { component: "job" },
+  ],
   ["with 1 small world unfinished", { smallWorlds: (["complete", "time"] as const).map((end) => ({ ...WORLD, end })) }],
   ["without faults", { faults: {} }],
   ["without the fault crash", { listedFaults: ["kill", "crash"] }],
