@@ -129,7 +129,7 @@ export class ControlPlane {
     return this.#running.get(name)!.pid!;
   }
 
-  /** SIGKILL is a loss of power, SIGSTOP a cut network, which SIGCONT mends. */
+  /** SIGKILL is a loss of power, SIGSTOP a cut network, which SIGCONT heals. */
   signal(name: string, signal: "SIGKILL" | "SIGSTOP" | "SIGCONT"): void {
     this.#running.get(name)?.kill(signal);
   }

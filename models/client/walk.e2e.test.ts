@@ -8,12 +8,12 @@ import { type Walk, type WalkResult, walk } from "./testing/walk.ts";
 const WALKS = 30;
 
 /** The requests of one kind, by outcome. Work that a crash cut off is unknown. */
-function fates<Kind extends ClientRequest["kind"]>({ asked, answered }: WalkResult, kind: Kind) {
-  type Fate = { readonly request: Extract<ClientRequest, { kind: Kind }>; readonly response: ClientResponse | null };
-  const found: Fate[] = [];
+function callsByOutcome<Kind extends ClientRequest["kind"]>({ asked, answered }: WalkResult, kind: Kind) {
+  type Call = { readonly request: Extract<ClientRequest, { kind: Kind }>; readonly response: ClientResponse | null };
+  const found: Call[] = [];
   for (const [id, request] of asked)
-    if (request.kind === kind) found.push({ request: request as Fate["request"], response: answered.get(id) ?? null });
-  const of = (outcome: ClientResponse["outcome"]): Fate[] =>
+    if (request.kind === kind) found.push({ request: request as Call["request"], response: answered.get(id) ?? null });
+  const of = (outcome: ClientResponse["outcome"]): Call[] =>
     found.filter(({ response }) => (response === null ? outcome === "unknown" : response.outcome === outcome));
   return { ok: of("ok"), failed: of("failed"), unknown: of("unknown") };
 }
@@ -34,30 +34,31 @@ function checkEnd(store: NaiveStore, result: WalkResult): void {
     if (!(request.kind === "watch" && request.forUs === 0))
       expect(answered.has(id) || abandoned.has(id), `${id} ${JSON.stringify(request)}`).toBe(true);
 
-  const increments = fates(result, "increment");
+  const increments = callsByOutcome(result, "increment");
   const count = Number(content.get("n")?.value ?? 0);
   expect(count).toBeGreaterThanOrEqual(increments.ok.length);
   expect(count).toBeLessThanOrEqual(increments.ok.length + increments.unknown.length);
   const numbers = increments.ok.map(({ response }) => response!.result);
   expect(new Set(numbers).size).toBe(numbers.length);
 
-  const adds = fates(result, "setAdd");
+  const adds = callsByOutcome(result, "setAdd");
   for (const { request } of adds.ok) expect(content.has(`s/${request.element}`)).toBe(true);
   for (const { request } of adds.failed) expect(content.has(`s/${request.element}`)).toBe(false);
 
   const balance = (key: string): number => Number(content.get(key)?.value ?? 0);
   expect(balance("x") + balance("y")).toBe(0);
 
-  const taken = fates(result, "dequeue");
+  const taken = callsByOutcome(result, "dequeue");
   const values = taken.ok.map(({ response }) => response!.result).filter((value) => value !== null);
   expect(new Set(values).size).toBe(values.length);
   const left = [...content].filter(([key]) => key.startsWith("q/")).map(([, kv]) => kv.value);
   for (const value of left) expect(values).not.toContain(value);
-  const lost = fates(result, "enqueue").ok.filter(
+  const lost = callsByOutcome(result, "enqueue").ok.filter(
     ({ request }) => !values.includes(request.value) && !left.includes(request.value),
   );
   expect(lost.length).toBeLessThanOrEqual(taken.unknown.length);
-  for (const { request } of fates(result, "enqueue").failed) expect([...left, ...values]).not.toContain(request.value);
+  for (const { request } of callsByOutcome(result, "enqueue").failed)
+    expect([...left, ...values]).not.toContain(request.value);
 
   for (const [work, events] of seen) {
     const request = asked.get(work)!;

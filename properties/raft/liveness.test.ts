@@ -97,7 +97,7 @@ describe("proposals-settle", () => {
     }
   });
 
-  test("holds when the proposal's member has crashed, or cannot know the fate yet", () => {
+  test("holds when the proposal's member has crashed, or cannot know the outcome yet", () => {
     const run = probed().propose("m2", "op1", "x").propose("m3", "op2", "x");
     run.step("m3", { pendingProposals: [{ id: "op2", index: 9, term: 3 }] });
     run.now = 400_001;

@@ -11,7 +11,7 @@ export const PROBE = "probe";
  * needs no answer if the member that accepted it has crashed or was removed. The probe proposals that the harness sends
  * after the faults have ended must commit.
  *
- * A deposed leader learns the fate of its proposal when it applies the entry at that index. Until the cluster's log has
+ * A deposed leader learns the outcome of its proposal when it applies the entry at that index. Until the cluster's log has
  * grown that far, the answer may wait; `raft/members-converge` checks that the member then applies the entry.
  */
 export const proposalsSettle: RaftProperty = {

@@ -34,7 +34,7 @@ describe.each(findings.map((entry) => [entry.id, entry] as const))("%s", (id, { 
     expect(await pool.run("explain", { ...task, violation })).toEqual([id]);
   });
 
-  test.each(finding.suites)("can be mended in the suite %s", async (suite) => {
+  test.each(finding.suites)("can be fixed in the suite %s", async (suite) => {
     const bug = { patch: findings.find((entry) => entry.id === id)!.patch, properties: null };
     await expect(pool.run("load", { suite, bug })).resolves.toBeNull();
   });

@@ -7,7 +7,7 @@ import type { TraceEntry, TraceSink } from "../engine/simulator/trace.ts";
 
 /**
  * The sends, writes and timer durations observed in a preliminary run without faults. They determine where generated
- * faults strike, and how long they last.
+ * faults are injected, and how long they last.
  */
 export interface FaultFreeRun {
   /** The kinds of send and write that the processes performed. A fault at such a point finds an operation in flight. */
@@ -81,7 +81,7 @@ const SHORTEST_MS = 10;
 
 /**
  * Returns a copy of each fault point (a kind of send or write at which a fault can be triggered) for each of the given
- * processes, so that faults strike only those processes.
+ * processes, so that faults affect only those processes.
  */
 export function faultPointsIn(points: readonly EffectPoint[], processes: readonly ProcessId[]): readonly EffectPoint[] {
   return points.flatMap((point) => processes.map((process) => ({ ...point, process })));

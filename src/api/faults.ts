@@ -18,6 +18,7 @@ export interface FaultScope {
   /** Roles such as `leader`. Half of the faults that have one target are aimed at them. */
   readonly roles?: readonly string[];
   readonly kinds: readonly Fault["kind"][];
+  /** The observations of a run without faults. The name of this field is released. */
   readonly habits: FaultFreeRun;
   /** The processes that may get SIGTERM. Defaults to all processes. */
   readonly deployed?: readonly ProcessId[];

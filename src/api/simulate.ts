@@ -276,7 +276,7 @@ export function createSuite<T extends MachineTypes>(name: string, simulation: Su
   };
   const {
     faults: kinds = DEFAULT_FAULTS,
-    struck,
+    struck: faultTargets,
     raft,
     platform = machinePlatform<T>(simulation, failures),
   } = simulation;
@@ -284,7 +284,7 @@ export function createSuite<T extends MachineTypes>(name: string, simulation: Su
   const generator = (): RunGenerator<T> => {
     if (created !== undefined) return created;
     const { roles = raft === undefined ? [] : raftRoles(raft) } = simulation;
-    const scope = { ids: struck ?? ids, hasReliableProcesses: struck !== undefined, asked, roles, kinds };
+    const scope = { ids: faultTargets ?? ids, hasReliableProcesses: faultTargets !== undefined, asked, roles, kinds };
     created = new RunGenerator(platform, { suite, scope, workload, scenarioWith });
     return created;
   };

@@ -65,9 +65,9 @@ function loadOn(scenario: StoreScenario): Arbitrary<Load<StoreScenario>> {
 
 function scopeOf({ system }: StoreScenario): FaultScope {
   const ids = memberIdsOf(system);
-  const habits = { points: [], timersMs: [TIMES.heartbeatIntervalMs, TIMES.electionTimeoutMs] };
+  const faultFreeRun = { points: [], timersMs: [TIMES.heartbeatIntervalMs, TIMES.electionTimeoutMs] };
   const kinds = ["kill", "crash", "pause", "partition", "clog", "slowDisk"] as const;
-  return { ids, asked: ids, roles: ["leader"], kinds, habits };
+  return { ids, asked: ids, roles: ["leader"], kinds, habits: faultFreeRun };
 }
 
 /** Fills each slot with a write and a read, while one watch lasts throughout. */

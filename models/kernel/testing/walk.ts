@@ -33,7 +33,7 @@ export class RandomEvents<T extends MachineTypes> {
   /**
    * Delivers, duplicates or drops one packet. Fires a timer instead if the network is empty.
    *
-   * @param roll decides the packet's fate: it may overtake others from 50, is duplicated from `duplicateFrom`, and is
+   * @param roll decides what happens to the packet: it may overtake others from 50, is duplicated from `duplicateFrom`, and is
    * dropped from `dropFrom`
    */
   deliver(roll: number, which: number, { duplicateFrom, dropFrom }: { duplicateFrom: number; dropFrom: number }): void {

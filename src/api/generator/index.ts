@@ -81,8 +81,8 @@ export class RunGenerator<T extends MachineTypes> {
       hasRefusals ||= what.kind === "effect" && what.effect.kind === "reply" && isRefusal(what.effect.response);
     };
     const seen = observeFaultFreeRun(suite, calm, { tell });
-    const habits = hasReliableProcesses ? { ...seen, points: faultPointsIn(seen.points, ids) } : seen;
-    const parts: RunParts<T> = { ...given, scope: { ...given.scope, ...deployment, habits } };
+    const faultFreeRun = hasReliableProcesses ? { ...seen, points: faultPointsIn(seen.points, ids) } : seen;
+    const parts: RunParts<T> = { ...given, scope: { ...given.scope, ...deployment, habits: faultFreeRun } };
     return { parts, observation, calm, hasPeerTraffic, hasRefusals };
   }
 

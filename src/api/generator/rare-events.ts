@@ -120,12 +120,12 @@ export function pointAt(
  * Otherwise, or in addition, it takes out another one, which may be the partner in that work.
  */
 export function faultsAt(event: SeenEvent, scope: FaultScope, atMs: number): Arbitrary<readonly Fault[]> {
-  const { ids, roles = [], habits, hasReliableProcesses } = scope;
+  const { ids, roles = [], habits: faultFreeRun, hasReliableProcesses } = scope;
   const kinds = outageKindsOf(scope.kinds);
   if (kinds.length === 0) return fc.constant([]);
   const outage = (target: string) =>
     fc
-      .tuple(fc.constantFrom(...kinds), fc.constantFrom(...habits.timersMs), fc.constantFrom(0.05, 0.5, 3))
+      .tuple(fc.constantFrom(...kinds), fc.constantFrom(...faultFreeRun.timersMs), fc.constantFrom(0.05, 0.5, 3))
       .map(([kind, timerMs, factor]) => outageOf(kind, target, atMs, Math.ceil(timerMs * factor)));
   const own = outage("self");
   const other = fc.constantFrom(...ids, ...roles).chain(outage);

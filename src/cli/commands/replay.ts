@@ -138,7 +138,7 @@ export async function replayCommand(
     const writeJson = (saved: object) => output.write(saveFile!, `${JSON.stringify(saved, null, 2)}\n`, modeOf(source));
     // The run may never end, so the file is written before it, and gets its inputs afterwards.
     if (savesJson) writeJson(source.scenario);
-    const { replayed, print } = await replayAndPrint(replayer, source, options, debugging?.retell(variant));
+    const { replayed, print } = await replayAndPrint(replayer, source, options, debugging?.replayFunction(variant));
     const { retold: replay, known, scenario, failure, paint } = replayed;
     if (shrunk !== null) {
       const sizes = {
@@ -186,7 +186,7 @@ async function replayAndPrint(
   replayer: Replayer,
   source: report.ReplaySource,
   options: ReplayCommandOptions,
-  retell: Parameters<Replayer["run"]>[2],
+  replayHere: Parameters<Replayer["run"]>[2],
 ) {
   const { json = false, all = false, trace = false, traceFile: file = null } = options;
   const format = { json, all, width: process.stdout.columns ?? WIDTH };
@@ -199,8 +199,8 @@ async function replayAndPrint(
   const style = { width: format.width, paint: colorsFor(stream) };
   // The report of a printed command has already said whether known findings explain the run, so its story does not wait.
   const isReported = options.check !== undefined;
-  const run = await replayer.run(source, { format, tail, file }, retell, (retold) => {
-    if (isReported) print(...report.verdictLines({ ...source, ...style, retold, known: [] }));
+  const run = await replayer.run(source, { format, tail, file }, replayHere, (replay) => {
+    if (isReported) print(...report.verdictLines({ ...source, ...style, retold: replay, known: [] }));
   });
   const replayed = { ...run, ...style };
   print(...(isReported ? report.findingLines(replayed) : report.verdictLines(replayed)));

@@ -15,7 +15,7 @@ import { Folds } from "./folds.ts";
 import { growingField } from "./growth.ts";
 import { Histories } from "./histories.ts";
 import { Inboxes, type NetworkKind } from "./inboxes.ts";
-import { Judge, type Suspicion } from "./judge.ts";
+import { type CandidateViolation, Judge } from "./judge.ts";
 import { checkLiveness } from "./liveness.ts";
 import { MemoryMeter } from "./pool.ts";
 import { type Local, Processes, type Stimulus } from "./processes.ts";
@@ -59,7 +59,7 @@ export interface ExploreOptions<Op> {
    * If set, gets the path to each state that violates a property, and a function that returns its script. The simulator
    * is not asked, and the search goes on.
    */
-  readonly collect?: ((suspicion: Suspicion, path: Path, scriptOf: () => Scripted<Op>) => void) | undefined;
+  readonly collect?: ((candidate: CandidateViolation, path: Path, scriptOf: () => Scripted<Op>) => void) | undefined;
   /** The number of calls of `collect` after which the search ends as `violated`. By default, there is no limit. */
   readonly collectedMax?: number;
   /** Whether one of those scripts has reached a `sometimes` property. */
@@ -289,12 +289,12 @@ class Attempt<Op> {
       collect:
         collect === undefined
           ? null
-          : (suspicion, path) => {
-              collect(suspicion, path, () => this.#scriptOf(path));
+          : (candidate, path) => {
+              collect(candidate, path, () => this.#scriptOf(path));
               return ++collected === collectedMax;
             },
       isReached: this.#options.isReached,
-      doubt: (suspicion) => this.#doubt(suspicion),
+      doubt: (candidate) => this.#doubt(candidate),
       poll: (more = 0) => {
         if (meter.bytes > bytesMax) throw new SearchStop("memory");
         const states = this.#safety?.store.size ?? 0;
@@ -366,7 +366,7 @@ class Attempt<Op> {
     ];
   }
 
-  #doubt({ property, explanation }: Suspicion): void {
+  #doubt({ property, explanation }: CandidateViolation): void {
     // Most likely a timer has fired too early.
     if (!this.#precision.isTimed && !this.#precision.hasClock)
       throw new SearchRestart({ isTimed: true, usesSymmetry: false });

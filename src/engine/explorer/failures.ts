@@ -6,7 +6,7 @@ import type { StateSpace } from "./state-space.ts";
 import { IMPOSSIBLE, type Track, type Transition } from "./tracks.ts";
 
 /** A value of the track. Before the faults end, no process is `lost`. */
-export interface Fates extends Omit<FailureRecord, "down"> {
+export interface FailureState extends Omit<FailureRecord, "down"> {
   readonly id: number;
 }
 
@@ -18,27 +18,27 @@ export class Failures implements Track {
   hasLosses = false;
   readonly #rules: FailureRules;
   readonly #ids: readonly ProcessId[];
-  readonly #fates: Pool<Fates>;
-  readonly #endings = new Map<string, readonly Fates[]>();
+  readonly #states: Pool<FailureState>;
+  readonly #endings = new Map<string, readonly FailureState[]>();
 
   constructor(column: number, rules: FailureRules, ids: readonly ProcessId[], meter: MemoryMeter) {
     this.column = column;
     this.#rules = rules;
     this.#ids = ids;
-    this.#fates = new Pool(meter);
+    this.#states = new Pool(meter);
     this.#pooled([], []);
   }
 
   admits(_space: StateSpace, row: Int32Array, { kind, process }: Stimulus): boolean {
     if (kind !== "restart") return true;
     const id = this.#ids[process]!;
-    return this.#rules.restarts(id) && !this.fatesIn(row).lost.includes(id);
+    return this.#rules.restarts(id) && !this.stateIn(row).lost.includes(id);
   }
 
   after({ space, row, local, outcome }: Transition): number {
     if (outcome.crash === null) return row[this.column]!;
     const id = this.#ids[local.process]!;
-    const { failed } = this.fatesIn(row);
+    const { failed } = this.stateIn(row);
     const record = { down: this.#downIn(space, row), failed, lost: [] };
     if (!this.#rules.mayStop(id, record)) return IMPOSSIBLE;
     this.hasLosses ||= this.#rules.mayLose(id, record);
@@ -47,7 +47,7 @@ export class Failures implements Track {
   }
 
   /** Returns each choice of the processes that stay down if the faults end in a state, from none upwards. */
-  endingsOf(space: StateSpace, row: Int32Array): readonly Fates[] {
+  endingsOf(space: StateSpace, row: Int32Array): readonly FailureState[] {
     const down = this.#downIn(space, row);
     const key = JSON.stringify(down);
     if (!this.#endings.has(key)) {
@@ -63,15 +63,15 @@ export class Failures implements Track {
     return this.#endings.get(key)!;
   }
 
-  fatesIn(row: Int32Array): Fates {
-    return this.#fates.items[row[this.column]!]!;
+  stateIn(row: Int32Array): FailureState {
+    return this.#states.items[row[this.column]!]!;
   }
 
   #downIn(space: StateSpace, row: Int32Array): readonly ProcessId[] {
     return this.#ids.filter((_, process) => space.localOf(row, process).state === null);
   }
 
-  #pooled(failed: readonly ProcessId[], lost: readonly ProcessId[]): Fates {
-    return this.#fates.get(JSON.stringify([failed, lost]), (id) => ({ id, failed, lost }));
+  #pooled(failed: readonly ProcessId[], lost: readonly ProcessId[]): FailureState {
+    return this.#states.get(JSON.stringify([failed, lost]), (id) => ({ id, failed, lost }));
   }
 }

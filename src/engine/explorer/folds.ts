@@ -1,6 +1,6 @@
 /** The values of a {@link Fold}. Each pair of a value and a change is folded only once. */
 import { Encoder } from "./encoding.ts";
-import type { Suspicion } from "./judge.ts";
+import type { CandidateViolation } from "./judge.ts";
 import { type MemoryMeter, Pool, type Pooled } from "./pool.ts";
 import type { Fold } from "./types.ts";
 
@@ -13,7 +13,7 @@ export interface Change {
 
 interface Folded extends Pooled {
   /** The violation that takes the place of a value. */
-  readonly suspicion: Suspicion | null;
+  readonly candidate: CandidateViolation | null;
   /** The ids of the values that follow, by the id of the change. */
   readonly next: Map<number, number>;
 }
@@ -52,30 +52,30 @@ export class Folds {
     return folded.next.get(change.id) ?? this.#compute(folded, change);
   }
 
-  suspicionOf(id: number): Suspicion | null {
-    return this.#values.items[id]!.suspicion;
+  candidateOf(id: number): CandidateViolation | null {
+    return this.#values.items[id]!.candidate;
   }
 
   #compute(folded: Folded, { id, before, after }: Change): number {
-    if (folded.suspicion !== null) return folded.id;
-    let suspicion: Suspicion | null = null;
+    if (folded.candidate !== null) return folded.id;
+    let candidate: CandidateViolation | null = null;
     const value = this.#fold.next(
       folded.value,
       before === null ? null : before.value,
       after.value,
       (property, explanation) => {
-        suspicion ??= { property, explanation };
+        candidate ??= { property, explanation };
       },
     );
-    const next = suspicion === null && value === folded.value ? folded.id : this.#idOf(value, suspicion);
+    const next = candidate === null && value === folded.value ? folded.id : this.#idOf(value, candidate);
     folded.next.set(id, next);
     this.#meter.bytes += ENTRY_BYTES;
     return next;
   }
 
-  #idOf(value: unknown, suspicion: Suspicion | null): number {
-    const key = this.#encoder.encode([suspicion, suspicion === null ? value : null]);
-    return this.#values.get(key, (id) => ({ id, value, suspicion, next: new Map() })).id;
+  #idOf(value: unknown, candidate: CandidateViolation | null): number {
+    const key = this.#encoder.encode([candidate, candidate === null ? value : null]);
+    return this.#values.get(key, (id) => ({ id, value, candidate, next: new Map() })).id;
   }
 
   #viewOf(state: Pooled): Pooled {

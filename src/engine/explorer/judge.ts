@@ -14,7 +14,7 @@ import type { Transition } from "./tracks.ts";
 import { type Exploration, type HistoryView, SearchRestart } from "./types.ts";
 
 /** A property that does not hold in a state, which the simulator has yet to confirm. */
-export interface Suspicion {
+export interface CandidateViolation {
   readonly property: string;
   readonly explanation: string;
 }
@@ -120,7 +120,7 @@ export class Judge {
   #history: HistoryView | null = null;
   #isHistoryRead = false;
   #current = "";
-  #suspicion: Suspicion | null = null;
+  #candidate: CandidateViolation | null = null;
 
   constructor(
     specs: readonly ProcessSpec<MachineTypes>[],
@@ -206,7 +206,7 @@ export class Judge {
   }
 
   /** Calls the hooks of a monitor with a memory, as a run does for the same move. Returns its violation, or null. */
-  showStep({ id, monitor, callListeners }: Watched, transition: Transition): Suspicion | null {
+  showStep({ id, monitor, callListeners }: Watched, transition: Transition): CandidateViolation | null {
     const { space, row, next, local, stimulus, outcome } = transition;
     const { histories, processes } = space.rules;
     const { replies, effects, crash, stepped } = outcome;
@@ -229,7 +229,7 @@ export class Judge {
       for (const listener of callListeners) this.#callWithoutEvent(listener, monitor);
     };
     this.#current = id;
-    this.#suspicion = null;
+    this.#candidate = null;
     if (isStep(transition)) {
       this.#show(space, row);
       this.#showRunning(local.process, stepped!.value).effects = effects;
@@ -250,7 +250,7 @@ export class Judge {
     endCall(historyOf(space, next));
     if (crash !== null) monitor.onCrash?.(view);
     if (histories === null && this.#isHistoryRead) throw new SearchRestart({ hasHistory: true });
-    return this.#suspicion;
+    return this.#candidate;
   }
 
   /** Calls a hook that must depend only on the state. If it reads an argument, its property cannot be judged. */
@@ -284,7 +284,7 @@ export class Judge {
         return 0;
       },
       violate: (explanation) => {
-        this.#suspicion ??= { property: id, explanation };
+        this.#candidate ??= { property: id, explanation };
       },
       reach: () => {
         if (kind === "sometimes" && !this.reached.has(id)) {
@@ -298,11 +298,11 @@ export class Judge {
   }
 
   /** Returns the first safety property that does not hold in a state, or null. */
-  check(space: StateSpace, row: Int32Array): Suspicion | null {
+  check(space: StateSpace, row: Int32Array): CandidateViolation | null {
     const history = historyOf(space, row);
     // A run evaluates conditions after steps and when calls end, so without requests some process is always up.
     const isEvaluated = this.#show(space, row) || space.rules.bounds.requests > 0;
-    this.#suspicion = null;
+    this.#candidate = null;
     for (let i = 0; i < (history === null ? 1 : UNITS_MS.length); i++) {
       this.#history = history && { steps: history.steps, unitMs: UNITS_MS[i]!, onTimeRead: this.#onTimeRead };
       if (isEvaluated)
@@ -317,8 +317,8 @@ export class Judge {
         }
     }
     if (history === null && this.#isHistoryRead) throw new SearchRestart({ hasHistory: true });
-    if (history !== null && this.#suspicion === null) history.isChecked = true;
-    return this.#suspicion;
+    if (history !== null && this.#candidate === null) history.isChecked = true;
+    return this.#candidate;
   }
 
   /**
@@ -326,10 +326,10 @@ export class Judge {
    *
    * @param recurring the id of the only property to evaluate. By default, all that are not {@link recurring} are
    */
-  pending(space: StateSpace, row: Int32Array, recurring?: string): Suspicion | null {
+  pending(space: StateSpace, row: Int32Array, recurring?: string): CandidateViolation | null {
     const history = historyOf(space, row);
     if (!this.#show(space, row)) return null;
-    let found: Suspicion | null = null;
+    let found: CandidateViolation | null = null;
     for (let i = 0; i < (history === null ? 1 : UNITS_MS.length); i++) {
       this.#history = history && { steps: history.steps, unitMs: UNITS_MS[i]!, onTimeRead: this.#onTimeRead };
       for (const watched of this.#liveness) {
@@ -337,7 +337,7 @@ export class Judge {
         if (recurring === undefined ? recurs : id !== recurring) continue;
         const memories = this.#memories.get(watched);
         memories?.restore(row);
-        found ??= memories?.suspicionIn(row) ?? null;
+        found ??= memories?.candidateIn(row) ?? null;
         this.#current = id;
         const explanation = monitor.pending?.() ?? null;
         if (explanation !== null) found ??= { property: id, explanation };

@@ -7,10 +7,10 @@ import { allowedBy } from "../simulator/script/schema.ts";
 import { circulatingMessages } from "./circulation.ts";
 import { isTimely, type Path } from "./counterexample.ts";
 import { cyclicComponents, edgesTo, type Graph } from "./cycles.ts";
-import type { Fates } from "./failures.ts";
+import type { FailureState } from "./failures.ts";
 import { endComponents } from "./fair-choices.ts";
 import { Inboxes } from "./inboxes.ts";
-import type { Suspicion } from "./judge.ts";
+import type { CandidateViolation } from "./judge.ts";
 import type { MemoryMeter } from "./pool.ts";
 import type { Message } from "./processes.ts";
 import { chainTo, growingPartOf, type SafetySearch, type SearchContext } from "./safety.ts";
@@ -141,8 +141,8 @@ function checkByRuns(
     const isPossible = isTimely(path, space.rules);
     if (!isFirst && !isPossible) continue;
     let isReached = isPossible;
-    for (const fates of endingsOf(safety, index)) {
-      const end = mustConverge({ ...path, disturbed: path.moves.length, stayDown: fates?.lost });
+    for (const ending of endingsOf(safety, index)) {
+      const end = mustConverge({ ...path, disturbed: path.moves.length, stayDown: ending?.lost });
       if (end === "violated") return { kind: "violated" };
       isReached &&= end === "converged";
     }
@@ -157,7 +157,7 @@ function checkByRuns(
 }
 
 /** Returns the choices of the processes that stay down after a state. Without failure assumptions, null is the only one. */
-function endingsOf({ space, store }: SafetySearch, index: number): readonly (Fates | null)[] {
+function endingsOf({ space, store }: SafetySearch, index: number): readonly (FailureState | null)[] {
   return space.rules.failures?.endingsOf(space, store.load(index)) ?? [null];
 }
 
@@ -206,7 +206,7 @@ class FairSearch {
     try {
       return this.#exploreAll();
     } catch (error) {
-      // A suspicious cycle stays one, even if the search is too large to finish.
+      // A cycle that seems to violate a property is still reported, even if the search is too large to finish.
       if (error instanceof SearchStop && error.end === "size" && this.#doubt !== null) return this.#doubt;
       throw error;
     }
@@ -217,11 +217,11 @@ class FairSearch {
     const start = new Int32Array(this.#space.columns);
     for (let index = 0; index < safety.store.size; index++) {
       if (index % 256 === 0) this.#poll(0);
-      for (const fates of endingsOf(safety, index))
+      for (const ending of endingsOf(safety, index))
         for (const kept of this.#survivorsOf(safety.store.load(index))) {
           const first = this.#store.size;
           this.#startOf(safety.store.load(index), kept, start);
-          if (fates !== null) start[safety.space.rules.failures!.column] = fates.id;
+          if (ending !== null) start[safety.space.rules.failures!.column] = ending.id;
           this.#store.add(start, -1 - index);
           const result = this.#store.size === first ? null : this.#explore(first);
           if (result !== null) return result;
@@ -394,11 +394,11 @@ class FairSearch {
     for (const component of [...components, ...ends].sort((a, b) => a[0]! - b[0]!)) {
       component.sort((a, b) => a - b);
       for (const node of component) {
-        const suspicion = pending(rowOf(node));
-        if (suspicion === null) this.#setting.symmetry?.live.check(rowOf(node), pending);
-        if (suspicion === null) continue;
+        const candidate = pending(rowOf(node));
+        if (candidate === null) this.#setting.symmetry?.live.check(rowOf(node), pending);
+        if (candidate === null) continue;
         const loop = this.#fairLoop(graph, new Set(component), node);
-        const result = loop && this.#tryLoop(region, loop, node, suspicion);
+        const result = loop && this.#tryLoop(region, loop, node, candidate);
         if (result !== null) return result;
         break;
       }
@@ -407,15 +407,15 @@ class FairSearch {
   }
 
   /** Handles a state in which a condition is false, and to which an execution may return for ever. */
-  #tryLoop(region: Region, loop: readonly Move[], bad: number, suspicion: Suspicion): LivenessResult | null {
+  #tryLoop(region: Region, loop: readonly Move[], bad: number, candidate: CandidateViolation): LivenessResult | null {
     const { confirm, collect } = this.#setting;
     const path = this.#pathTo(region.first + bad, region);
-    if (collect !== null) return collect(suspicion, { ...path, loop }) ? { kind: "violated" } : null;
+    if (collect !== null) return collect(candidate, { ...path, loop }) ? { kind: "violated" } : null;
     // The first round belongs to the script, where a message of the cycle can still be a duplicate.
     if (confirm(path) || (loop.length > 0 && confirm({ ...path, moves: [...path.moves, ...loop], loop })))
       return { kind: "violated" };
-    const reason = `a fair cycle of ${loop.length} events keeps making it false, but the simulator leaves that cycle or does not see it (${suspicion.explanation})`;
-    this.#doubt ??= { kind: "unsure", property: suspicion.property, reason };
+    const reason = `a fair cycle of ${loop.length} events keeps making it false, but the simulator leaves that cycle or does not see it (${candidate.explanation})`;
+    this.#doubt ??= { kind: "unsure", property: candidate.property, reason };
     return !this.#isTimed || ++this.#doubts === DOUBTS_MAX ? this.#doubt : null;
   }
 
@@ -458,7 +458,7 @@ class FairSearch {
     const { boots, moves: before } = safety.pathTo(-1 - this.#store.parentOf(first));
     const after = chain.slice(1).map((at, i) => moves[targets.indexOf(at - first, starts[chain[i]! - first])]!);
     const kept = this.#space.inFlight(this.#store.load(first));
-    const stayDown = this.#space.rules.failures?.fatesIn(this.#store.load(first)).lost;
+    const stayDown = this.#space.rules.failures?.stateIn(this.#store.load(first)).lost;
     return { boots, moves: [...before, ...after], disturbed: before.length, kept, stayDown };
   }
 }

@@ -1,5 +1,5 @@
 import { Encoder } from "./encoding.ts";
-import type { Judge, Suspicion, Watched } from "./judge.ts";
+import type { CandidateViolation, Judge, Watched } from "./judge.ts";
 import { type MemoryMeter, Pool, type Pooled } from "./pool.ts";
 import { isStep } from "./processes.ts";
 import { COLUMN, localColumn } from "./state-space.ts";
@@ -7,7 +7,7 @@ import type { Track, Transition } from "./tracks.ts";
 
 interface Memory extends Pooled {
   /** The violation that takes the place of a value. */
-  readonly suspicion: Suspicion | null;
+  readonly candidate: CandidateViolation | null;
 }
 
 const ENTRY_BYTES = 80;
@@ -49,8 +49,8 @@ export class Memories implements Track {
     this.#watched.monitor.memory = this.#judge.copy(this.#values.items[row[this.column]!]!.value);
   }
 
-  suspicionIn(row: Int32Array): Suspicion | null {
-    return this.#values.items[row[this.column]!]!.suspicion;
+  candidateIn(row: Int32Array): CandidateViolation | null {
+    return this.#values.items[row[this.column]!]!.candidate;
   }
 
   after(given: Transition): number {
@@ -62,7 +62,7 @@ export class Memories implements Track {
     const { row, next, outcome } = transition;
     const id = row[this.column]!;
     const isUnseen = !isStep(transition) && outcome.crash === null && next[COLUMN.history] === row[COLUMN.history];
-    if (isUnseen || outcome.failure !== null || this.suspicionIn(row) !== null) return id;
+    if (isUnseen || outcome.failure !== null || this.candidateIn(row) !== null) return id;
     const key = this.#keyOf(transition);
     let after = this.#known.get(key);
     if (after === undefined) {
@@ -108,10 +108,10 @@ export class Memories implements Track {
     return ids.get(state)!;
   }
 
-  #idOf(suspicion: Suspicion | null): number {
+  #idOf(candidate: CandidateViolation | null): number {
     // The monitor is asked for its obligations after the search, and must not change a stored value then.
     const { memory } = this.#watched.monitor;
-    const key = this.#encoder.encode([suspicion, memory]);
-    return this.#values.get(key, (id) => ({ id, value: this.#judge.copy(memory), suspicion })).id;
+    const key = this.#encoder.encode([candidate, memory]);
+    return this.#values.get(key, (id) => ({ id, value: this.#judge.copy(memory), candidate })).id;
   }
 }

@@ -1,4 +1,4 @@
-import type { Suspicion } from "./judge.ts";
+import type { CandidateViolation } from "./judge.ts";
 import type { MemoryMeter } from "./pool.ts";
 import { COLUMN, localColumn, type StateSpace } from "./state-space.ts";
 import { StateStore } from "./state-store.ts";
@@ -30,12 +30,12 @@ export class Orbits {
   }
 
   /** Restarts the search without symmetry if `judge` suspects an image of a state that it has accepted. */
-  check(row: Int32Array, judge: (image: Int32Array) => Suspicion | null): void {
+  check(row: Int32Array, judge: (image: Int32Array) => CandidateViolation | null): void {
     const judged = this.#judged;
     const image = this.#image;
     const judgeImage = (swap: Swap) => {
-      const suspicion = judge(image);
-      if (suspicion !== null) swap.refuse(`are not alike for ${suspicion.property}`);
+      const candidate = judge(image);
+      if (candidate !== null) swap.refuse(`are not alike for ${candidate.property}`);
     };
     let at = judged.size;
     if (this.isExact) {

@@ -1,6 +1,6 @@
 import type { Path } from "./counterexample.ts";
 import { growingField } from "./growth.ts";
-import type { Judge, Suspicion } from "./judge.ts";
+import type { CandidateViolation, Judge } from "./judge.ts";
 import type { Local, Outcome, Stimulus } from "./processes.ts";
 import { COLUMN, inboxColumn, isSilent, type Move, type StateSpace } from "./state-space.ts";
 import type { StateStore } from "./state-store.ts";
@@ -12,12 +12,12 @@ export interface SearchContext {
   readonly judge: Judge;
   /** Runs a path in the simulator, and returns whether it violates a property there. */
   confirm(path: Path): boolean;
-  /** If set, gets each suspicion instead of the simulator. It returns whether the search ends. */
-  readonly collect: ((suspicion: Suspicion, path: Path) => boolean) | null;
+  /** If set, gets each candidate violation instead of the simulator. It returns whether the search ends. */
+  readonly collect: ((candidate: CandidateViolation, path: Path) => boolean) | null;
   /** Whether some path has reached a `sometimes` property in the simulator. */
   isReached(this: void, id: string): boolean;
-  /** Called for a suspicion that the simulator has not confirmed. */
-  doubt(suspicion: Suspicion): void;
+  /** Called for a candidate violation that the simulator has not confirmed. */
+  doubt(candidate: CandidateViolation): void;
   /**
    * Called often. It throws {@link SearchStop} when the time or the memory is used up.
    *
@@ -33,7 +33,7 @@ export const EXCEPTION = "";
 const DEPTH_MAX = 5000;
 /** The number of states between two paths that are shown to the monitors with a memory. */
 const SAMPLE_EVERY = 32;
-/** The number of unconfirmed suspicions of a property after which no more are tried. */
+/** The number of unconfirmed violations of a property after which no more are tried. */
 const DOUBTS_MAX = 50;
 /** The same limit for the paths to a `sometimes` property. */
 const REACH_DOUBTS_MAX = 500;
@@ -66,8 +66,8 @@ export class SafetySearch {
   /** For each state that has yet to be expanded, the processes that are asleep in it. */
   readonly #asleep: (Int32Array | null)[] = [];
   readonly #scratch: Int32Array;
-  /** The moves from the present state that the simulator must run. Those without a suspicion are samples. */
-  readonly #toRun: { readonly move: Move; readonly suspicion: Suspicion | null }[] = [];
+  /** The moves from the present state that the simulator must run. Those without a candidate violation are samples. */
+  readonly #toRun: { readonly move: Move; readonly candidate: CandidateViolation | null }[] = [];
   readonly #doubts = new Map<string, number>();
   /** For each process, the highest id of a state that a sample has shown. Null if no monitor needs samples. */
   readonly #sampled: number[] | null;
@@ -105,12 +105,12 @@ export class SafetySearch {
       const { row, boots } = space.initial(number);
       const failure = boots.find(({ outcome }) => outcome.failure !== null)?.outcome.failure;
       if (!failure) store.add(this.#normalized(row), -1 - number);
-      const suspicion = failure
+      const candidate = failure
         ? { property: EXCEPTION, explanation: failure }
-        : (space.suspicionIn(row) ?? this.#check(row));
-      if (count > 1 && (suspicion !== null || judge.newlyReached.splice(0).length > 0) && confirm({ boots, moves: [] }))
+        : (space.candidateIn(row) ?? this.#check(row));
+      if (count > 1 && (candidate !== null || judge.newlyReached.splice(0).length > 0) && confirm({ boots, moves: [] }))
         return true;
-      if (suspicion !== null) doubt(suspicion);
+      if (candidate !== null) doubt(candidate);
     }
     return false;
   }
@@ -142,21 +142,21 @@ export class SafetySearch {
     this.transitions++;
     this.hasDelivery ||= stimulus.kind === "message";
     this.hasReaction ||= local.state !== null && outcome !== local.idle && INPUTS.includes(stimulus.kind);
-    let suspicion = this.space.suspicionIn(next);
-    if (outcome.failure !== null) suspicion = { property: EXCEPTION, explanation: outcome.failure };
-    else if (suspicion === null) {
+    let candidate = this.space.candidateIn(next);
+    if (outcome.failure !== null) candidate = { property: EXCEPTION, explanation: outcome.failure };
+    else if (candidate === null) {
       const index = store.size;
       const isNew = store.add(this.#symmetry === null ? next : this.#normalized(next), this.#at) === index;
       if (isNew && this.#hasSleepSets) this.#setAsleep(index, next, local, stimulus, outcome);
       if (outcome.replies.length > 0 && outcome.crash === null)
-        suspicion = this.#checkBeforeReplies(next, stimulus, outcome);
+        candidate = this.#checkBeforeReplies(next, stimulus, outcome);
       const isSame = outcome.next.state === local.state && next[COLUMN.history] === store.row[COLUMN.history];
       const { hasAllSteps } = this.space.rules;
-      if (hasAllSteps ? this.#isEvaluated(next, stimulus, outcome) : isNew && !isSame) suspicion ??= this.#check(next);
+      if (hasAllSteps ? this.#isEvaluated(next, stimulus, outcome) : isNew && !isSame) candidate ??= this.#check(next);
     }
     const isReach = this.#context.judge.newlyReached.length > 0;
-    if (suspicion !== null || isReach || (this.#sampled !== null && this.#isSample(outcome.next)))
-      this.#toRun.push({ move: { local, stimulus, outcome }, suspicion });
+    if (candidate !== null || isReach || (this.#sampled !== null && this.#isSample(outcome.next)))
+      this.#toRun.push({ move: { local, stimulus, outcome }, candidate });
   };
 
   /** Whether a run evaluates conditions after a move. It does so after a step, and when a client's call ends. */
@@ -177,16 +177,16 @@ export class SafetySearch {
     return this.#scratch;
   }
 
-  #check(row: Int32Array): Suspicion | null {
+  #check(row: Int32Array): CandidateViolation | null {
     const { judge } = this.#context;
     if (!judge.hasConditions) return null;
-    const suspicion = judge.check(this.space, row);
-    if (suspicion === null) this.#symmetry?.safe.check(row, (image) => judge.check(this.space, image));
-    return suspicion;
+    const candidate = judge.check(this.space, row);
+    if (candidate === null) this.#symmetry?.safe.check(row, (image) => judge.check(this.space, image));
+    return candidate;
   }
 
   /** A run evaluates conditions after a step, and again after each of its replies. This checks all but the last. */
-  #checkBeforeReplies(next: Int32Array, stimulus: Stimulus, { replies }: Outcome): Suspicion | null {
+  #checkBeforeReplies(next: Int32Array, stimulus: Stimulus, { replies }: Outcome): CandidateViolation | null {
     const histories = this.space.rules.histories!;
     const before = histories.pool.items[this.store.row[COLUMN.history]!]!;
     for (let count = 0; count < replies.length; count++) {
@@ -196,8 +196,8 @@ export class SafetySearch {
         wasDown: false,
         isDown: false,
       });
-      const suspicion = this.#check(next.with(COLUMN.history, history.id));
-      if (suspicion !== null) return suspicion;
+      const candidate = this.#check(next.with(COLUMN.history, history.id));
+      if (candidate !== null) return candidate;
     }
     return null;
   }
@@ -222,21 +222,21 @@ export class SafetySearch {
   }
 
   #runInSimulator(): boolean {
-    for (const { move, suspicion } of this.#toRun.splice(0)) {
-      const doubts = suspicion === null ? 0 : (this.#doubts.get(suspicion.property) ?? 0);
+    for (const { move, candidate } of this.#toRun.splice(0)) {
+      const doubts = candidate === null ? 0 : (this.#doubts.get(candidate.property) ?? 0);
       if (doubts >= DOUBTS_MAX) continue;
       const { boots, moves } = this.pathTo(this.#at);
       const path = { boots, moves: isSilent(move.stimulus) ? moves : [...moves, move] };
-      if (suspicion !== null && this.#context.collect !== null) {
-        if (this.#context.collect(suspicion, path)) return true;
+      if (candidate !== null && this.#context.collect !== null) {
+        if (this.#context.collect(candidate, path)) return true;
         continue;
       }
       if (this.#context.confirm(path)) return true;
-      if (suspicion === null) continue;
+      if (candidate === null) continue;
       if (move.outcome.crash !== null && !this.space.rules.hasAllSteps && this.space.rules.folds === null)
         throw new SearchRestart({ hasAllSteps: true, hasHistory: true });
-      this.#doubts.set(suspicion.property, doubts + 1);
-      this.#context.doubt(suspicion);
+      this.#doubts.set(candidate.property, doubts + 1);
+      this.#context.doubt(candidate);
     }
     const { judge, isReached } = this.#context;
     for (const id of judge.newlyReached.splice(0)) {

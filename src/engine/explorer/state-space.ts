@@ -7,7 +7,7 @@ import type { Failures } from "./failures.ts";
 import type { Folds } from "./folds.ts";
 import type { Histories } from "./histories.ts";
 import type { Inboxes } from "./inboxes.ts";
-import type { Suspicion } from "./judge.ts";
+import type { CandidateViolation } from "./judge.ts";
 import {
   alternativesOf,
   idleOutcome,
@@ -424,13 +424,13 @@ export class StateSpace {
   }
 
   /** Returns the violation that the fold or a track has found on the way to a state, or null. */
-  suspicionIn(row: Int32Array): Suspicion | null {
+  candidateIn(row: Int32Array): CandidateViolation | null {
     const { folds } = this.rules;
     for (let i = 0; i < this.#tracks.length; i++) {
-      const suspicion = this.#tracks[i]!.suspicionIn?.(row);
-      if (suspicion) return suspicion;
+      const candidate = this.#tracks[i]!.candidateIn?.(row);
+      if (candidate) return candidate;
     }
-    return folds === null ? null : folds.suspicionOf(row[COLUMN.history]!);
+    return folds === null ? null : folds.candidateOf(row[COLUMN.history]!);
   }
 
   /** Returns the messages between different processes. */

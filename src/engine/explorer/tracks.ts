@@ -1,5 +1,5 @@
 /** The optional parts of a global state. */
-import type { Suspicion } from "./judge.ts";
+import type { CandidateViolation } from "./judge.ts";
 import type { Local, Outcome, Stimulus } from "./processes.ts";
 import type { StateSpace } from "./state-space.ts";
 
@@ -37,5 +37,5 @@ export interface Track {
   /** Returns the moves that no process takes, such as the passing of time. */
   movesIn?(space: StateSpace, row: Int32Array): readonly Stimulus[];
   /** Returns the violation that the track has found on the way to a state, or null. */
-  suspicionIn?(row: Int32Array): Suspicion | null;
+  candidateIn?(row: Int32Array): CandidateViolation | null;
 }

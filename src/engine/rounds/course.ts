@@ -1,7 +1,7 @@
 import type { Draws } from "./draws.ts";
 import type { Environment } from "./environment.ts";
 import { Execution } from "./execution.ts";
-import { type Habits, type Played, play } from "./play.ts";
+import { type Played, type ProtocolFacts, play } from "./play.ts";
 import { drawRound, type Focus, firstFocus, focusAfter, type Mixture, type Round } from "./round.ts";
 
 /** A list of rounds, and the key of the choices that the processes make when they first start. */
@@ -21,18 +21,18 @@ interface Stage {
 export class Course {
   readonly plan: Plan;
   readonly #stages: Stage[];
-  readonly #habits: Habits;
+  readonly #facts: ProtocolFacts;
 
-  private constructor(plan: Plan, stages: Stage[], habits: Habits) {
+  private constructor(plan: Plan, stages: Stage[], facts: ProtocolFacts) {
     this.plan = plan;
     this.#stages = stages;
-    this.#habits = habits;
+    this.#facts = facts;
   }
 
-  static start(environment: Environment, habits: Habits, startKey: number, mixture: Mixture): Course {
+  static start(environment: Environment, facts: ProtocolFacts, startKey: number, mixture: Mixture): Course {
     const execution = Execution.start(environment, startKey);
     const focus = firstFocus(startKey % environment.ids.length);
-    return new Course({ startKey, mixture, rounds: [] }, [{ execution, focus }], habits);
+    return new Course({ startKey, mixture, rounds: [] }, [{ execution, focus }], facts);
   }
 
   get execution(): Execution {
@@ -51,7 +51,7 @@ export class Course {
   prefix(length: number, mixture = this.plan.mixture): Course {
     const { startKey, rounds } = this.plan;
     const plan = { startKey, mixture, rounds: rounds.slice(0, length) };
-    return new Course(plan, this.#stages.slice(0, length + 1), this.#habits);
+    return new Course(plan, this.#stages.slice(0, length + 1), this.#facts);
   }
 
   drawNext(draws: Draws): Round {
@@ -62,7 +62,7 @@ export class Course {
   /** Plays a round, and appends it unless nothing has happened. */
   add(round: Round, mayBeFutile = true): Played | null {
     const { execution, focus } = this.#stages.at(-1)!;
-    const played = execution.isOver ? null : play(execution, round, this.#habits);
+    const played = execution.isOver ? null : play(execution, round, this.#facts);
     if (played === null || (played.isFutile && !mayBeFutile)) return null;
     this.plan.rounds.push(round);
     this.#stages.push({ execution: played.execution, focus: focusAfter(focus, round.kind, played) });

@@ -6,7 +6,7 @@ import { Course } from "./course.ts";
 import { Draws } from "./draws.ts";
 import { FollowUps } from "./follow-ups.ts";
 import { openRequestsAt } from "./open-requests.ts";
-import type { Habits } from "./play.ts";
+import type { ProtocolFacts } from "./play.ts";
 import { CALM, drawMixture, type Round } from "./round.ts";
 
 const IDS = ["a", "b", "c"];
@@ -41,7 +41,7 @@ const machine = defineMachine({
 });
 
 const suite = suiteOf({ machine, processes: IDS, request: () => ({}), properties: [] } as never);
-const habits: Habits = {
+const facts: ProtocolFacts = {
   leaderTest: { body: {}, reaction: "broadcast", asked: [A, B, C] },
   requestKinds: [0],
   ticksMax: 2,
@@ -53,10 +53,10 @@ const habits: Habits = {
 
 function playAll(...rounds: readonly Partial<Round>[]) {
   const draws = new Draws(1);
-  const course = Course.start(environmentOf(suite, baseOf(suite), 8, false)!, habits, 1, drawMixture(draws, "mixed"));
+  const course = Course.start(environmentOf(suite, baseOf(suite), 8, false)!, facts, 1, drawMixture(draws, "mixed"));
   const plain = { ...CALM, resumes: false, addsLate: false, cutsOff: false, requests: 1 };
   const played = rounds.map((round) => course.add({ ...course.drawNext(draws), ...plain, ...round })).at(-1)!;
-  return { course, played, followUps: new FollowUps(habits, draws, (copy, round) => copy.add(round, false)) };
+  return { course, played, followUps: new FollowUps(facts, draws, (copy, round) => copy.add(round, false)) };
 }
 
 const answersOf = ({ execution }: Course) =>

@@ -5,7 +5,7 @@
 import type { Course } from "./course.ts";
 import type { Draws } from "./draws.ts";
 import { leads } from "./leaders.ts";
-import type { Habits, Played } from "./play.ts";
+import type { Played, ProtocolFacts } from "./play.ts";
 import { CALM, type Round } from "./round.ts";
 
 /** The probability that a process challenges the progress of a group without it, by the size of that group. */
@@ -27,12 +27,12 @@ const ONE_REQUEST = { kind: "request", requests: 1, keepsAnswer: true, resumes: 
 type Explore = (course: Course, round: Round) => Played | null;
 
 export class FollowUps {
-  readonly #habits: Habits;
+  readonly #facts: ProtocolFacts;
   readonly #draws: Draws;
   readonly #explore: Explore;
 
-  constructor(habits: Habits, draws: Draws, explore: Explore) {
-    this.#habits = habits;
+  constructor(facts: ProtocolFacts, draws: Draws, explore: Explore) {
+    this.#facts = facts;
     this.#draws = draws;
     this.#explore = explore;
   }
@@ -103,7 +103,7 @@ export class FollowUps {
 
   /** A process gets a request of each kind. A lost write or a stale state shows only in the answer to a read. */
   *#ask(course: Course, process: number, settings: Partial<Round>): Generator<Course> {
-    for (const requestKind of this.#habits.requestKinds.keys()) {
+    for (const requestKind of this.#facts.requestKinds.keys()) {
       const copy = course.copy();
       if (copy.add({ ...this.#calm(copy, process), ...ONE_REQUEST, requestKind, ...settings }) !== null) yield copy;
     }
@@ -116,6 +116,6 @@ export class FollowUps {
   }
 
   #leads({ execution }: Course, process: number): boolean {
-    return leads(this.#habits.leaderTest, execution, process);
+    return leads(this.#facts.leaderTest, execution, process);
   }
 }

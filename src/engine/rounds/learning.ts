@@ -1,4 +1,4 @@
-/** Learns the habits and the important fields of a protocol from a few executions. */
+/** Learns the facts about a protocol, and its important fields, from a few executions. */
 import { shapeOf } from "../walks/shapes.ts";
 import { Course } from "./course.ts";
 import type { Draws } from "./draws.ts";
@@ -8,7 +8,7 @@ import { digestOf, type FieldPath, isComposite, valueAt } from "./fields.ts";
 import type { Judge } from "./judge.ts";
 import { learnLeaderTest } from "./leaders.ts";
 import { crashPointsOf } from "./partial-steps.ts";
-import type { Habits } from "./play.ts";
+import type { ProtocolFacts } from "./play.ts";
 import { CALM, drawMixture } from "./round.ts";
 
 const PLANS = 16;
@@ -24,10 +24,10 @@ const FIELDS_MAX = 10;
 /** An object that has this many fields at the start is a part of the state, and not a single value. */
 const PART_FIELDS_MIN = 5;
 
-export function learnHabits(environment: Environment, draws: Draws): Habits {
+export function learnProtocolFacts(environment: Environment, draws: Draws): ProtocolFacts {
   const { ids } = environment;
   const bodies = sampleRequests(environment);
-  const guess: Habits = {
+  const guess: ProtocolFacts = {
     services: servicesOf(environment),
     outageShare: 0,
     hasCrashPoints: false,
@@ -52,11 +52,11 @@ export function learnHabits(environment: Environment, draws: Draws): Habits {
   const asked = [...ids.keys()].filter(
     (process) => environment.drawRequest(undefined, 0, process)?.process === process,
   );
-  const habits = { ...guess, ticksMax, leaderTest: learnLeaderTest(samples, [...bodies.values()], asked) };
+  const facts = { ...guess, ticksMax, leaderTest: learnLeaderTest(samples, [...bodies.values()], asked) };
   const hasCrashPoints = samples.some(({ path }) =>
     path.some(({ effects, process }) => crashPointsOf(effects, ids[process]!).length > 0),
   );
-  return { ...habits, hasCrashPoints, outageShare: learnOutageShare(environment, habits, draws) };
+  return { ...facts, hasCrashPoints, outageShare: learnOutageShare(environment, facts, draws) };
 }
 
 /** Returns the processes whose state has other fields than that of a majority, as bits. */
@@ -68,13 +68,13 @@ function servicesOf(environment: Environment): number {
 }
 
 /** Tries both kinds of takeover, and prefers outages if they make clearly more leaders for the same work. */
-function learnOutageShare(environment: Environment, habits: Habits, draws: Draws): number {
-  if (habits.leaderTest === null) return 0;
+function learnOutageShare(environment: Environment, facts: ProtocolFacts, draws: Draws): number {
+  if (facts.leaderTest === null) return 0;
   const trial = (outageShare: number, workMax: number) => {
     const { count } = environment.calls;
     let leaders = 1;
     for (let plan = 0; plan < TAKEOVER_PLANS && environment.calls.count - count < workMax; plan++) {
-      const course = Course.start(environment, { ...habits, outageShare }, draws.bits(), drawMixture(draws, "mixed"));
+      const course = Course.start(environment, { ...facts, outageShare }, draws.bits(), drawMixture(draws, "mixed"));
       for (let i = 0; i < TAKEOVERS; i++) {
         course.add({ ...course.drawNext(draws), ...CALM, kind: "resume", resumes: true });
         const process = draws.below(environment.ids.length);

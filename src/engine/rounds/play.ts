@@ -13,7 +13,7 @@ import type { ArmedTimer } from "./process.ts";
 import { type Round, UNLIMITED } from "./round.ts";
 
 /** The facts about a protocol that the search has learned from its first executions. */
-export interface Habits {
+export interface ProtocolFacts {
   readonly leaderTest: LeaderTest | null;
   /** The shapes of the requests. */
   readonly requestKinds: readonly number[];
@@ -51,8 +51,8 @@ const LATE_MESSAGES_MAX = 8;
 const RUN_TIMEOUTS = [1, 2, 3, 4, 6, 12];
 
 /** Plays a round on a fork of an execution. Returns null if nothing has happened. */
-export function play(before: Execution, round: Round, habits: Habits): Played | null {
-  const played = new RoundPlayer(before.fork(), round, habits);
+export function play(before: Execution, round: Round, facts: ProtocolFacts): Played | null {
+  const played = new RoundPlayer(before.fork(), round, facts);
   const { path } = played.execution;
   if (!played.play() || path.length === before.path.length) return null;
   path.at(-1)!.endsRound = true;
@@ -67,7 +67,7 @@ class RoundPlayer implements Played {
   ticks = 0;
   isFutile = false;
   readonly #round: Round;
-  readonly #habits: Habits;
+  readonly #facts: ProtocolFacts;
   readonly #draws: Draws;
   /** The position of the next message that the round considers. */
   #next: number;
@@ -81,12 +81,12 @@ class RoundPlayer implements Played {
   /** The shapes of the messages so far, if the round holds one back. */
   readonly #shapes: number[] = [];
 
-  constructor(execution: Execution, round: Round, habits: Habits) {
+  constructor(execution: Execution, round: Round, facts: ProtocolFacts) {
     this.execution = execution;
     this.process = round.process;
     this.group = round.group;
     this.#round = round;
-    this.#habits = habits;
+    this.#facts = facts;
     this.#draws = new Draws(round.key);
     this.#phasesLeft = round.phases;
     execution.key = round.key;
@@ -158,7 +158,7 @@ class RoundPlayer implements Played {
   }
 
   #includeServices(): void {
-    const { services } = this.#habits;
+    const { services } = this.#facts;
     if (services === 0 || this.#draws.chance(0.15)) return;
     if (this.#round.kind === "takeover") {
       this.process = this.#firstWith((one) => ((services >> one) & 1) === 0);
@@ -176,7 +176,7 @@ class RoundPlayer implements Played {
   }
 
   #leads(process: number): boolean {
-    return leads(this.#habits.leaderTest, this.execution, process);
+    return leads(this.#facts.leaderTest, this.execution, process);
   }
 
   // ---- Requests
@@ -205,7 +205,7 @@ class RoundPlayer implements Played {
 
   #drawRequest(): DrawnRequest | null {
     const { environment, workload } = this.execution;
-    const { requestKinds } = this.#habits;
+    const { requestKinds } = this.#facts;
     const wanted = requestKinds[this.#round.requestKind % requestKinds.length];
     for (let left = 2 * (requestKinds.length - 1); ; left--) {
       const draw = workload.length * REQUEST_DRAWS + this.#draws.below(REQUEST_DRAWS);
@@ -220,7 +220,7 @@ class RoundPlayer implements Played {
   #timeOut(process: number): void {
     const { processes, messages } = this.execution;
     const { length } = messages.sent;
-    for (let tick = 1; tick <= this.#habits.ticksMax && !this.#isOver; tick++) {
+    for (let tick = 1; tick <= this.#facts.ticksMax && !this.#isOver; tick++) {
       const { timers } = processes[process]!;
       if (timers.length === 0 || !this.#fire(this.#draws.pick(timers))) return;
       if (messages.sent.length === length) continue;
@@ -245,7 +245,7 @@ class RoundPlayer implements Played {
     const members = this.#members();
     this.#spread();
     for (
-      let left = timeouts, ticks = timeouts * this.#habits.ticksMax * members.length;
+      let left = timeouts, ticks = timeouts * this.#facts.ticksMax * members.length;
       left > 0 && ticks > 0;
       ticks--
     ) {
@@ -265,7 +265,7 @@ class RoundPlayer implements Played {
     const { hops, phases } = this.#round;
     // Without leaders, the equivalent is a proposer that has finished its first phase. The same goes for a process
     // without timers, which only a request can make a leader.
-    if (this.#habits.leaderTest === null || this.execution.processes[this.process]!.timers.length === 0) {
+    if (this.#facts.leaderTest === null || this.execution.processes[this.process]!.timers.length === 0) {
       if (phases === UNLIMITED) this.#phasesLeft = 1;
       if (this.#draws.chance(0.7)) this.#timeOut(this.process);
       if (this.steps.length === 0) this.#request();
@@ -274,7 +274,7 @@ class RoundPlayer implements Played {
     const members = this.#members();
     this.#oldLeaders = 0;
     for (const member of members) if (this.#leads(member)) this.#oldLeaders |= 1 << member;
-    if (this.#draws.chance(this.#habits.outageShare)) this.#outlastLeader();
+    if (this.#draws.chance(this.#facts.outageShare)) this.#outlastLeader();
     else this.#campaign(members);
     this.isFutile = !this.#isOver && hops === UNLIMITED;
   }
@@ -378,7 +378,7 @@ class RoundPlayer implements Played {
     if (event === null) return;
     if (isOverdue) this.#held.push(...sent.slice(length).filter((one) => one.sentUs < event.atUs));
     const isWatched = to === this.process && !this.#hasChanged && this.#round.kind !== "takeover";
-    if (isWatched && event.version.changesSince(before, this.#habits.fields) !== 0) {
+    if (isWatched && event.version.changesSince(before, this.#facts.fields) !== 0) {
       this.#hasChanged = true;
       this.#isEnded ||= this.#round.endsAtProgress;
     }
@@ -462,7 +462,7 @@ class RoundPlayer implements Played {
   #armCrash(aimedShare = 0.7): void {
     const { execution } = this;
     const { aimsCrash, crashAt } = this.#round;
-    execution.isInterruptionAimed = aimsCrash && this.#habits.hasCrashPoints && this.#draws.chance(aimedShare);
+    execution.isInterruptionAimed = aimsCrash && this.#facts.hasCrashPoints && this.#draws.chance(aimedShare);
     if (execution.isInterruptionAimed || this.steps.length === crashAt) execution.interruption = this.#drawCrash();
   }
 

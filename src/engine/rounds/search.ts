@@ -8,8 +8,8 @@ import type { Environment } from "./environment.ts";
 import { FollowUps } from "./follow-ups.ts";
 import { Judge } from "./judge.ts";
 import { leads } from "./leaders.ts";
-import { learnFields, learnHabits } from "./learning.ts";
-import type { Habits, Played } from "./play.ts";
+import { learnFields, learnProtocolFacts } from "./learning.ts";
+import type { Played, ProtocolFacts } from "./play.ts";
 import { drawMixture, mutate, type Round, type Style } from "./round.ts";
 
 /** The number of plans from which the search learns the important fields. */
@@ -43,7 +43,7 @@ const PLAN_OVERHEAD = 10;
  * situation, so a bug that needs several rare rounds in a row is reached step by step.
  */
 export class RoundSearch {
-  readonly #habits: Habits;
+  readonly #facts: ProtocolFacts;
   readonly #environment: Environment;
   readonly #draws: Draws;
   readonly #judge: Judge;
@@ -60,11 +60,11 @@ export class RoundSearch {
     this.#environment = environment;
     this.#draws = new Draws(key);
     this.#judge = new Judge(properties);
-    this.#habits = learnHabits(environment, this.#draws);
+    this.#facts = learnProtocolFacts(environment, this.#draws);
     const samples = Array.from({ length: SAMPLE_PLANS }, () => this.#freshCourse().execution);
     const fields = learnFields(samples, this.#judge);
-    this.#habits = { ...this.#habits, fields };
-    this.#followUps = new FollowUps(this.#habits, this.#draws, (course, round) => this.#add(course, round, false));
+    this.#facts = { ...this.#facts, fields };
+    this.#followUps = new FollowUps(this.#facts, this.#draws, (course, round) => this.#add(course, round, false));
     this.#archives = { mixed: new Archive(fields), successions: new Archive(fields) };
   }
 
@@ -74,7 +74,7 @@ export class RoundSearch {
   }
 
   get hasLeaders(): boolean {
-    return this.#habits.leaderTest !== null;
+    return this.#facts.leaderTest !== null;
   }
 
   /** The number of different situations so far. */
@@ -122,7 +122,7 @@ export class RoundSearch {
   #freshCourse(): Course {
     const course = Course.start(
       this.#environment,
-      this.#habits,
+      this.#facts,
       this.#draws.bits(),
       drawMixture(this.#draws, this.#style),
     );
@@ -131,7 +131,7 @@ export class RoundSearch {
   }
 
   #repeat({ plan, length, steps }: Point): Course {
-    const course = Course.start(this.#environment, this.#habits, plan.startKey, plan.mixture);
+    const course = Course.start(this.#environment, this.#facts, plan.startKey, plan.mixture);
     const last = plan.rounds[length - 1]!;
     for (const round of plan.rounds.slice(0, length - 1)) course.add(round);
     course.add(steps < last.steps ? { ...last, steps } : last);
@@ -157,7 +157,7 @@ export class RoundSearch {
   #planFollowUps(course: Course, { execution, process }: Played, rarity: Rarity): void {
     const draws = this.#draws;
     const isRareRequest =
-      draws.chance(FOLLOW_UPS.ofRequests * rarity.requests) && leads(this.#habits.leaderTest, execution, process);
+      draws.chance(FOLLOW_UPS.ofRequests * rarity.requests) && leads(this.#facts.leaderTest, execution, process);
     if (!isRareRequest && !draws.chance(FOLLOW_UPS.ofStep * rarity.step)) return;
     const from = course.copy();
     const courses = isRareRequest

@@ -10,7 +10,7 @@ import { runScenario } from "../harness/run/run.ts";
 import type { AnySuite } from "../harness/suite/suite.ts";
 import { Course } from "../rounds/course.ts";
 import { Draws } from "../rounds/draws.ts";
-import { learnHabits } from "../rounds/learning.ts";
+import { learnProtocolFacts } from "../rounds/learning.ts";
 import { crashPointsOf } from "../rounds/partial-steps.ts";
 import { drawMixture } from "../rounds/round.ts";
 import { environmentOf, runPath, screenedRunsOf } from "./rounds.ts";
@@ -57,7 +57,7 @@ test("the simulator repeats an execution exactly, whatever the faults, connectio
     const suite = simulation(noisy, given);
     const base = { ...baseOf(suite), seed, clock: { driftMax: 0.1, skewMaxUs: 0 } };
     const draws = new Draws(seed);
-    const habits = {
+    const facts = {
       leaderTest: null,
       requestKinds: [],
       ticksMax: 2,
@@ -67,7 +67,7 @@ test("the simulator repeats an execution exactly, whatever the faults, connectio
       hasCrashPoints: true,
     };
     const mixture = { ...drawMixture(draws, "mixed"), crashInStep: 0.2, late: 4, timer: 2, crash: 1 };
-    const course = Course.start(environmentOf(suite, base, 8, isGuarded)!, habits, seed, mixture);
+    const course = Course.start(environmentOf(suite, base, 8, isGuarded)!, facts, seed, mixture);
     for (let i = 0; i < 16; i++) course.add(course.drawNext(draws));
     const { hasDiverged, result, scenario } = runPath(suite, base, course.execution, 0, false);
     expect([course.execution.hasFailed, hasDiverged, result.virtualUs]).toEqual([false, false, course.execution.nowUs]);
@@ -97,7 +97,7 @@ function rotating(hasLeader: boolean) {
 
 test.each([true, false])("learns from behaviour whether a protocol has a leader (%s)", (hasLeader) => {
   const suite = simulation(rotating(hasLeader));
-  const { leaderTest } = learnHabits(environmentOf(suite, baseOf(suite), 8, false)!, new Draws(1));
+  const { leaderTest } = learnProtocolFacts(environmentOf(suite, baseOf(suite), 8, false)!, new Draws(1));
   expect(leaderTest !== null).toBe(hasLeader);
 });
 
@@ -131,7 +131,7 @@ longTest("learns that a controller appoints the leaders, when it has not heard o
   });
   const machines = { a: replica, controller, b: replica, c: replica };
   const suite = simulation(undefined, { machines, processes: undefined });
-  const { services, outageShare } = learnHabits(environmentOf(suite, baseOf(suite), 8, false)!, new Draws(1));
+  const { services, outageShare } = learnProtocolFacts(environmentOf(suite, baseOf(suite), 8, false)!, new Draws(1));
   expect([services, outageShare > 0]).toEqual([0b10, true]);
 });
 

@@ -19,7 +19,7 @@ import { generatedScenario } from "./timed-runs.ts";
 import { roundStepsAt } from "./walk-budget.ts";
 import { baseOfWalks, needsHeal, type Walk, walks, walksOf, withoutIdleLiveness, withScript } from "./walks.ts";
 
-/** After this many steps without a suspicion, the simulator runs a sample, in which it also checks liveness. */
+/** After this many steps without a candidate violation, the simulator runs a sample, in which it also checks liveness. */
 const STEPS_PER_SAMPLE = { first: 3000, max: 15_000 };
 /** An event of the simulator costs about as much as this many steps of the search. */
 const EVENT_COST = 4;

@@ -38,7 +38,7 @@ export class DebugSession {
   }
 
   /** Returns the function that makes the run, for the suites of these modules. */
-  retell({ modules, real }: Variant): (task: ReplayTask) => Promise<ReplayResult> {
+  replayFunction({ modules, real }: Variant): (task: ReplayTask) => Promise<ReplayResult> {
     return async (task) => {
       const suite = await new ViolationAttributor(
         new PatchedSuites(modules, real),

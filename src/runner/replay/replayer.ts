@@ -95,38 +95,39 @@ export class Replayer {
    * Runs a scenario, and finds the known findings that explain its violation. If it is a saved failure that holds now,
    * but one of its variations does not, returns the run of that variation.
    *
-   * @param retellHere makes the run for a debugger, instead of the worker
+   * @param replayHere makes the run for a debugger, instead of the worker
    * @param onRun gets the run before the search for findings, which may take longer than the run
    */
   async run(
     source: ReplaySource,
     kept: Pick<ReplayTask, "format" | "tail" | "file">,
-    retellHere?: (task: ReplayTask) => Promise<ReplayResult>,
-    onRun?: (retold: ReplayResult) => void,
+    replayHere?: (task: ReplayTask) => Promise<ReplayResult>,
+    onRun?: (replay: ReplayResult) => void,
   ): Promise<Omit<ReplayedRun, "width" | "paint">> {
-    const retell = retellHere ?? ((task) => this.#pool.run("retell", { ...task, namesCalls: true }, this.#timeout()));
+    const replayTask =
+      replayHere ?? ((task) => this.#pool.run("retell", { ...task, namesCalls: true }, this.#timeout()));
     const task = { ...taskOf(source), ...kept, recorded: source.failure?.eventHashes };
-    const replay = await retell(task).catch((error): ReplayResult => {
+    const replay = await replayTask(task).catch((error): ReplayResult => {
       if (!(error instanceof WorkerDeath)) throw error;
       const outcome = { kind: "fault", message: `the worker died: ${error.message}`, errorName: error.name } as const;
       return { outcome, story: [], tail: [], lines: 0, leftOut: 0, changed: null, fileFault: null };
     });
     const { outcome } = replay;
     const own = outcome.kind === "ended" ? withMissedActions(source.loaded, outcome.result) : null;
-    const checked = own === null || retellHere !== undefined ? null : await this.#recheck(source, own);
+    const checked = own === null || replayHere !== undefined ? null : await this.#recheck(source, own);
     if (checked?.failing) return this.run(this.#variationOf(source, checked.failing, checked), kept, undefined, onRun);
-    const retold: ReplayResult =
+    const decided: ReplayResult =
       own === null
         ? replay
         : { ...replay, outcome: { kind: "ended", result: await this.#decide(source, checked?.result ?? own) } };
-    onRun?.(retold);
+    onRun?.(decided);
     const violation = violationOf(replay.outcome);
     if (violation !== null)
       setStatus(`${printable(violation.property)} is violated; trying the fixes of known findings`);
     const known = source.scenario === this.#shrunk ? [] : await this.#explain(task, violation);
     const isUnexplained = violation !== null && task.bug === undefined && known.length === 0;
     const afterFixes = isUnexplained ? await this.#pool.run("afterFixes", { ...task, violation }) : null;
-    return { ...source, retold, known, afterFixes, ...(checked && { variations: checked.variations }) };
+    return { ...source, retold: decided, known, afterFixes, ...(checked && { variations: checked.variations }) };
   }
 
   /** Judges the obligations of a run. If it holds by an empty result of a condition, that needs a probe. */
@@ -222,9 +223,9 @@ export class Replayer {
 
   /** Returns a replayed scenario with its inputs. Without a violation, only a regression test accepts changed ones. */
   async scenarioToSave(replayed: ReplayedRun): Promise<Scenario> {
-    const { suite, scenario, failure, retold } = replayed;
-    if (suite.inputs === undefined || retold.outcome.kind === "fault") return scenario;
-    const violation = violationOf(retold.outcome);
+    const { suite, scenario, failure, retold: replay } = replayed;
+    if (suite.inputs === undefined || replay.outcome.kind === "fault") return scenario;
+    const violation = violationOf(replay.outcome);
     if (violation === null && scenario.inputs !== undefined && scenario.expect === undefined) return scenario;
     const property = violation?.property ?? failure?.property ?? scenario.expect?.regressionOf;
     return this.#pool.run("recordInputs", { ...taskOf(replayed), property }, this.#timeout());

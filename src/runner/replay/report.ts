@@ -266,9 +266,9 @@ function detailLines(result: RunResult, width: number): string[] {
 
 /** Returns the last line of a replay's output: the verdict, and whatever limits or excuses it. */
 export function finalVerdictLine(replayed: ReplayedRun): string {
-  const { retold, known, paint, suite, scenario } = replayed;
-  if (retold.outcome.kind === "fault") return `Verdict: ${paint.bad("ERROR")}`;
-  const { result } = retold.outcome;
+  const { retold: replay, known, paint, suite, scenario } = replayed;
+  if (replay.outcome.kind === "fault") return `Verdict: ${paint.bad("ERROR")}`;
+  const { result } = replay.outcome;
   const { verdict } = result;
   if (verdict.kind === "unknown") return `Verdict: ${paint.doubtful("UNDECIDED")}`;
   const fails = isUnexpected(replayed, result);

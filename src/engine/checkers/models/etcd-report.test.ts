@@ -97,7 +97,7 @@ describe("calls without an answer", () => {
     kind: fc.constantFrom("put", "put", "delete", "read", "read", "stale"),
     key: fc.constantFrom("a", "b"),
     value: fc.constantFrom("u", "v", "w", "x"),
-    fate: fc.constantFrom("answered", "lost after", "lost after", "lost before"),
+    outcome: fc.constantFrom("answered", "lost after", "lost after", "lost before"),
     early: fc.nat(3),
     late: fc.nat(3),
   });
@@ -107,7 +107,7 @@ describe("calls without an answer", () => {
     numRuns: sampleSize({ quick: 30, full: 500 }),
   })("get the same verdict as without narrowing", (acts) => {
     const states: [key: string, value: string, revision: number][][] = [[]];
-    const report = acts.map(({ kind, key, value, fate, early, late }, i) => {
+    const report = acts.map(({ kind, key, value, outcome, early, late }, i) => {
       const record = (type: string, request: object, answer: object) =>
         operation(i, 1000 + 100 * (i - early) + i, 1050 + 100 * (i + late) + i, type, request, answer);
       if (kind === "read" || kind === "stale") {
@@ -117,7 +117,7 @@ describe("calls without an answer", () => {
       const others = states.at(-1)!.filter(([other]) => other !== key);
       const Deleted = states.at(-1)!.length - others.length;
       if (kind === "put") others.push([key, value, states.length + 1]);
-      if (fate !== "lost before" && (kind === "put" || Deleted > 0)) states.push(others.sort());
+      if (outcome !== "lost before" && (kind === "put" || Deleted > 0)) states.push(others.sort());
       const request =
         kind === "put"
           ? put(key, value)
@@ -125,7 +125,7 @@ describe("calls without an answer", () => {
       return record(
         "txn",
         request,
-        fate === "answered" ? done(states.length, [kind === "put" ? {} : { Deleted }]) : TIMEOUT,
+        outcome === "answered" ? done(states.length, [kind === "put" ? {} : { Deleted }]) : TIMEOUT,
       );
     });
     const history = readHistory(Buffer.from(report.join("\n")), "etcd") as ParsedHistory<unknown, EtcdOp>;

@@ -100,7 +100,7 @@ const cronRun = fc.record({
   delay: weighted<number | null>([5, 0], [2, 100], [1, null]),
   /** Whether the CronJob's status lists the Job. Null if it does so just while the Job runs. */
   isListed: weighted([5, null], [2, true], [1, false]),
-  fate: weighted([14, "own"], [1, "gone"], [1, "replaced"], [1, "orphaned"]),
+  ownership: weighted([14, "own"], [1, "gone"], [1, "replaced"], [1, "orphaned"]),
   metadata: jobMetadata,
 });
 
@@ -135,17 +135,17 @@ const cronObjects = fc
   .map(({ spec, metadata, idleMinutes, lag, runs, lastSuccess }) => {
     const nameOf = (run: number) => `web-${START_MINUTE - idleMinutes - run}`;
     const ageOf = (run: number) => 60 * (idleMinutes + run);
-    const jobs = runs.flatMap(({ stage, delay, fate, metadata }, run) => {
+    const jobs = runs.flatMap(({ stage, delay, ownership, metadata }, run) => {
       const started = Math.max(0, ageOf(run) - (delay ?? 0));
       const own = {
         ...metadata,
         annotations: { [SCHEDULED_AT_ANNOTATION]: ago(ageOf(run)) },
-        ...(fate === "own" && controlledBy("CronJob", "web", "batch/v1")),
-        ...(fate === "replaced" && { uid: `successor-${run}` }),
+        ...(ownership === "own" && controlledBy("CronJob", "web", "batch/v1")),
+        ...(ownership === "replaced" && { uid: `successor-${run}` }),
       };
       const status =
         delay === null && stage === "running" ? {} : jobStatusOf(stage, started, Math.max(0, started - 20));
-      return fate === "gone" ? [] : [jobOf(nameOf(run), { metadata: own, status })];
+      return ownership === "gone" ? [] : [jobOf(nameOf(run), { metadata: own, status })];
     });
     const active = runs.flatMap(({ stage, isListed }, run) => {
       const name = nameOf(run);

@@ -318,7 +318,7 @@ export class World implements TransitionSystem<WorldState> {
       case "fail":
       case "timeOut": {
         const ofSyncs = FAULTY_SYNCS.flatMap((sync) => [ACTION.answer(sync), ACTION.retry(sync)]);
-        const fate = kind === "fail" ? "is lost" : "times out on its way";
+        const outcome = kind === "fail" ? "is lost" : "times out on its way";
         return [
           ...resources.map(ACTION.event),
           ...resources.map(ACTION.choice),
@@ -332,7 +332,7 @@ export class World implements TransitionSystem<WorldState> {
             turn.end();
             return turn.faultyRequest !== null;
           };
-          return one(`${action}, and the next request ${fate}`, perform, action);
+          return one(`${action}, and the next request ${outcome}`, perform, action);
         });
       }
       case "restart":

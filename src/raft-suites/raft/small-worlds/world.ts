@@ -106,8 +106,8 @@ function systemOf(base: RaftScenario, { bounds }: WorldSpec): System<MachineType
 
 function explorationOf({ system }: RaftScenario, { bounds, changes }: WorldSpec): Exploration<RaftOperation> {
   const members = memberIdsOf(system);
-  const fateOf = (id: string) => (changes ?? []).map((one) => one.find(({ member }) => member === id)?.kind).join();
-  const alike = [...groupBy(members.slice(0, system.voters), fateOf).values()];
+  const changesOf = (id: string) => (changes ?? []).map((one) => one.find(({ member }) => member === id)?.kind).join();
+  const alike = [...groupBy(members.slice(0, system.voters), changesOf).values()];
   return {
     // `storm` loses, delays, reorders and duplicates messages, and `pause` lets timers be late.
     faults: ["storm", "pause", "crash"],
