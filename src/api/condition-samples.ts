@@ -6,8 +6,8 @@ import type { ProcessView } from "../engine/simulator/system.ts";
 import { outcomeOf, type ResultReader } from "./condition-results.ts";
 import type { AnyCondition } from "./conditions.ts";
 import { GuardedMachine } from "./contract/guard.ts";
+import { deepCopy } from "./contract/objects.ts";
 import { definitionOf } from "./contract/processes.ts";
-import { copyMemory } from "./copy-memory.ts";
 import { readCode } from "./mistakes/syntax.ts";
 
 type Process = ProcessView<MachineTypes> & { readonly machine?: unknown };
@@ -74,8 +74,8 @@ class Parts {
         return this.#addValue(kind, value);
       case "memory": {
         // Only the condition writes its memory, so no bug of the system can damage it.
-        const memory = copyMemory(value);
-        return () => copyMemory(memory);
+        const memory = deepCopy(value);
+        return () => deepCopy(memory);
       }
       case "view":
         return this.#addView(value as Data);

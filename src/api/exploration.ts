@@ -8,7 +8,7 @@ import { type Generated, sourcesOf, type ValueSource } from "./clients/generated
 import { type ClientCall, type ClientHistory, Ledger, provideHistory } from "./clients/history.ts";
 import { type ClientStart, REQUESTS_MAX, type Requests } from "./clients/workload.ts";
 import { evaluateCondition, mistake } from "./conditions.ts";
-import { copyMemory } from "./copy-memory.ts";
+import { deepCopy } from "./contract/objects.ts";
 import { type RunningProcess, runningProcesses } from "./properties.ts";
 import { type RequestValues, requestValuesOf } from "./request-values.ts";
 
@@ -32,7 +32,7 @@ export function machineExploration(
   });
   return {
     ...settings,
-    copy: copyMemory,
+    copy: deepCopy,
     get remarks() {
       // A function may return an arbitrary only for some numbers, and a different one for each.
       const remarks = Array.from({ length: REQUESTS_MAX.quick }, (_, n) => valuesOf(n)?.remark);

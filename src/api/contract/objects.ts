@@ -132,12 +132,66 @@ export function copySelected<V>(root: V, isSelected: (object: object) => boolean
 
 /** Copies all parts of a value that can change. Frozen constants and opaque objects keep their identity. */
 export function deepCopy<V>(root: V): V {
-  return copySelected(root, (object) => {
-    const shape = shapeOf(object);
-    return shape === "plain" || shape === "array" || shape === "instance"
-      ? !Object.isFrozen(object)
-      : shape !== "opaque";
-  });
+  return isReference(root) ? (copyOrdinary(root) ?? copySelected(root, isMutable)) : root;
+}
+
+function isMutable(object: object): boolean {
+  const shape = shapeOf(object);
+  return shape === "plain" || shape === "array" || shape === "instance" ? !Object.isFrozen(object) : shape !== "opaque";
+}
+
+/** Deeper values, such as long linked lists, could overflow the stack. */
+const RECURSION_MAX = 100;
+
+/**
+ * The fast path of {@link deepCopy}. Returns null unless the value has only lists, Maps, Sets and object literals,
+ * none of which is frozen or has a getter.
+ */
+function copyOrdinary<V extends object>(root: V): V | null {
+  const copies = new Map<object, object>();
+  let isOrdinary = true;
+  function copy(value: unknown, depth: number): unknown {
+    if (!isOrdinary || !isReference(value)) return value;
+    const known = copies.get(value);
+    if (known !== undefined) return known;
+    isOrdinary = depth < RECURSION_MAX && !Object.isFrozen(value);
+    if (Array.isArray(value)) {
+      const items = value.slice();
+      copies.set(value, items);
+      for (let i = 0; i < items.length; i++) if (isReference(items[i])) items[i] = copy(items[i], depth + 1);
+      return items;
+    }
+    const prototype = Object.getPrototypeOf(value);
+    if (prototype === Map.prototype) {
+      const entries = new Map();
+      copies.set(value, entries);
+      for (const [key, item] of value as Map<unknown, unknown>)
+        entries.set(copy(key, depth + 1), copy(item, depth + 1));
+      return entries;
+    }
+    if (prototype === Set.prototype) {
+      const items = new Set();
+      copies.set(value, items);
+      for (const item of value as Set<unknown>) items.add(copy(item, depth + 1));
+      return items;
+    }
+    isOrdinary &&= prototype === Object.prototype && hasOnlyOrdinaryFields(value);
+    if (!isOrdinary) return value;
+    const fields: Fields = { ...value };
+    copies.set(value, fields);
+    for (const key of Object.keys(fields)) fields[key] = copy(fields[key], depth + 1);
+    return fields;
+  }
+  const copied = copy(root, 0) as V;
+  return isOrdinary ? copied : null;
+}
+
+function hasOnlyOrdinaryFields(object: object): boolean {
+  for (const key of Object.getOwnPropertyNames(object)) {
+    const field = Object.getOwnPropertyDescriptor(object, key)!;
+    if (!field.enumerable || !field.writable) return false;
+  }
+  return Object.getOwnPropertySymbols(object).length === 0;
 }
 
 function shallowCopy(object: object): object {
