@@ -3,6 +3,7 @@ import type { Profile, RunOrigin } from "../../../engine/harness/suite/suite.ts"
 import type { ClusterScenario } from "../../cluster/scenario/scenario.ts";
 import { apiRun, withApiRuns } from "../shared/api-runs.ts";
 import { type Area, emphasisedAreas, firstAreas } from "../shared/areas.ts";
+import { withEarlyEnds } from "../shared/early-end.ts";
 import { withCronJobsInFaultPhase } from "../shared/features/batch/cron-phases.ts";
 import { withGenericUser } from "../shared/generic-user.ts";
 import { clusterScenario, DEFAULT_CONFIG, type GeneratorConfig } from "../shared/scenario.ts";
@@ -31,5 +32,5 @@ export function generatedCluster(profile: Profile, origin?: RunOrigin): Arbitrar
     if (origin.run < first.length) return emphasising(fc.constant(first[origin.run]!));
     if (origin.run === first.length) return apiRun(profile);
   }
-  return withApiRuns(emphasising(CONFIG.areas), profile);
+  return withEarlyEnds(withApiRuns(emphasising(CONFIG.areas), profile));
 }

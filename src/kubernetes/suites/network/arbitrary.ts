@@ -13,6 +13,7 @@ import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
 import type { WorkloadKind } from "../../cluster/scenario/workload-plan.ts";
 import { topologyOf } from "../../cluster/system/process-ids.ts";
 import type { Area } from "../shared/areas.ts";
+import { withEarlyEnds } from "../shared/early-end.ts";
 import type { ClusterEpisode } from "../shared/episode.ts";
 import { SERVING_KINDS } from "../shared/features/feature.ts";
 import { SERVICE_FEATURES } from "../shared/features/services.ts";
@@ -95,9 +96,10 @@ const GENERATOR_CONFIG: GeneratorConfig = {
  */
 export function networkScenario(profile: Profile, given?: readonly unknown[]): Arbitrary<NetworkScenario> {
   const cluster = { ...profile, operationsMax: Math.ceil(profile.operationsMax / 2) };
-  return clusterScenario(cluster, given, GENERATOR_CONFIG).chain((base) =>
+  const scenarios = clusterScenario(cluster, given, GENERATOR_CONFIG).chain((base) =>
     fc.noBias(withTraffic(base, profile, given !== undefined)),
   );
+  return given === undefined ? withEarlyEnds(scenarios) : scenarios;
 }
 
 /**

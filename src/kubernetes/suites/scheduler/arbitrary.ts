@@ -12,6 +12,7 @@ import { SCHEDULER } from "../components/scheduler.ts";
 import { SCHEDULING_QUEUE } from "../components/scheduling-queue.ts";
 import { SCHEDULING_QUEUE_NAME } from "../components/system.ts";
 import { type ChaosPlan, withFaultsAndOperations, withFeaturesAndChaos } from "../shared/chaos.ts";
+import { withEarlyEnds } from "../shared/early-end.ts";
 import type { ClusterEpisodeContext } from "../shared/episode.ts";
 import { schedulerSettings } from "../shared/features/scheduling.ts";
 import { type OperationKind, SESSIONS } from "../shared/operations.ts";
@@ -85,7 +86,8 @@ const size: Arbitrary<Size> = fc.record({
  */
 export function schedulerScenario(profile: Profile, given?: readonly unknown[]): Arbitrary<SchedulerScenario> {
   const own = given === undefined ? null : planUserObjects(given);
-  return fc.noBias(swarm(profile, own)).chain((drawn) => scenarioIn(drawn, profile, own));
+  const scenarios = fc.noBias(swarm(profile, own)).chain((drawn) => scenarioIn(drawn, profile, own));
+  return own === null ? withEarlyEnds(scenarios) : scenarios;
 }
 
 function swarm(profile: Profile, own: UserObjects | null): Arbitrary<Swarm> {
