@@ -9,17 +9,17 @@ const uncordon = (atMs: number) => ({ kind: "uncordon", atMs, node: "node-1" });
 
 test("some scenarios end right after one of their operations, and keep their cleanup", () => {
   const whole = scenarioWith({
-    workload: [scale(2000), scale(5000), uncordon(9000)],
-    faults: [kill(1000), kill(3000), kill(7000)],
+    workload: [scale(6000), scale(8000), uncordon(9000)],
+    faults: [kill(1000), kill(7000), kill(8500)],
     phases: { chaosMs: 9000 },
   });
   const drawn = fc.sample(withEarlyEnds(fc.constant(whole)), { seed: 1, numRuns: 200 });
   const endingAt = (endMs: number) => drawn.filter(({ phases }) => phases.chaosMs === endMs);
   expect(endingAt(9000).length).toBeGreaterThan(160);
   expect(endingAt(9000)[0]).toBe(whole);
-  expect(endingAt(2000)[0]).toMatchObject({ workload: [scale(2000), uncordon(2000)], faults: [kill(1000)] });
-  expect(endingAt(5000)[0]).toMatchObject({
-    workload: [scale(2000), scale(5000), uncordon(5000)],
-    faults: [kill(1000), kill(3000)],
+  expect(endingAt(6000)[0]).toMatchObject({ workload: [scale(6000), uncordon(6000)], faults: [kill(1000)] });
+  expect(endingAt(8000)[0]).toMatchObject({
+    workload: [scale(6000), scale(8000), uncordon(8000)],
+    faults: [kill(1000), kill(7000)],
   });
 });

@@ -6,12 +6,16 @@ import { weighted } from "../../../engine/generators/arbitrary.ts";
 import { type Arbitrary, fc } from "../../../engine/harness/suite/fast-check.ts";
 import type { ClusterScenario } from "../../cluster/scenario/scenario.ts";
 
+/** The earliest end. Until about then, the cluster is still starting. */
+const END_MS_MIN = 5000;
+
 /** Ends one scenario in ten early. Its draws come last, so the other scenarios do not depend on them. */
 export function withEarlyEnds<S extends ClusterScenario>(scenarios: Arbitrary<S>): Arbitrary<S> {
   return scenarios.chain((scenario) => {
     const { workload, phases } = scenario;
     // An operation with a trigger does not happen at its own time.
-    const times = workload.filter(({ atMs, on }) => on === undefined && atMs < phases.chaosMs).map(({ atMs }) => atMs);
+    const timed = workload.filter(({ on }) => on === undefined);
+    const times = timed.map(({ atMs }) => atMs).filter((atMs) => atMs >= END_MS_MIN && atMs < phases.chaosMs);
     if (times.length === 0) return fc.constant(scenario);
     return fc
       .noBias(fc.tuple(weighted([9, false], [1, true]), fc.constantFrom(...times)))
