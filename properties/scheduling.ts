@@ -4,6 +4,7 @@ import type { ClusterProperty } from "./cluster/cluster-property.ts";
 import { CLUSTER_STATE } from "./cluster/state-format.ts";
 import { nodeProperties } from "./node/index.ts";
 import { schedulerProperties } from "./scheduler/index.ts";
+import { noLostWakeUps } from "./workloads/no-lost-wake-ups.ts";
 import { oneActingLeader } from "./workloads/one-acting-leader.ts";
 
 const isNoSituation = ({ kind }: ClusterProperty) => kind !== "sometimes";
@@ -14,4 +15,5 @@ export const schedulingProperties: readonly ClusterProperty[] = reading(CLUSTER_
   ...nodeProperties.filter(isNoSituation),
   oneActingLeader,
   ...schedulerProperties,
+  noLostWakeUps,
 ]);

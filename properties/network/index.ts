@@ -4,12 +4,14 @@ import { CLUSTER_STATE } from "../cluster/state-format.ts";
 import { podAddressesAreUnique } from "../node/pod-addresses-are-unique.ts";
 import { endpointsAreMirrored } from "../workloads/endpoints-are-mirrored.ts";
 import { commandsTakeEffect } from "../workloads/kubectl/commands-take-effect.ts";
+import { noLostWakeUps } from "../workloads/no-lost-wake-ups.ts";
 import { slicesAreMadeOnce } from "../workloads/slices-are-made-once.ts";
 import { clientsStayWithTheirEndpoint } from "./clients-stay-with-their-endpoint.ts";
 import { endpointsMatchTheView } from "./endpoints-match-the-view.ts";
 import { flowsLastWhileTheyServe } from "./flows-last-while-they-serve.ts";
 import { givenBlocksStayTaken } from "./given-blocks-stay-taken.ts";
 import { heldIsTaken } from "./held-is-taken.ts";
+import { idleAllocatorsAreDone } from "./idle-allocators-are-done.ts";
 import { idleSlicesAreDone } from "./idle-slices-are-done.ts";
 import { loadBalancersFollowServices } from "./load-balancers-follow-services.ts";
 import { loadIsSpread } from "./load-is-spread.ts";
@@ -63,6 +65,8 @@ export const networkProperties: readonly ClusterProperty[] = reading(CLUSTER_STA
   packetsFollowTheRules,
   loadIsSpread,
   namesMatchTheView,
+  idleAllocatorsAreDone,
+  noLostWakeUps,
   rulesFollowSlices,
   servicesAnswer,
   endpointsAreMirrored,

@@ -2,7 +2,7 @@ import type { Service } from "../../models/machinery/kinds/index.ts";
 import { LOAD_BALANCER_FINALIZER } from "../../models/machinery/well-known.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { clusterLedgerOf } from "../cluster/ledger.ts";
-import { hasFinalizer, isDeleting } from "../cluster/objects.ts";
+import { hasFinalizer, isDeleting, keyOf } from "../cluster/objects.ts";
 import { ingressOf } from "./targets.ts";
 
 /**
@@ -19,15 +19,21 @@ export const loadBalancersFollowServices: ClusterProperty = {
     const ledger = clusterLedgerOf(context);
     return ledger.with({
       pending() {
-        for (const { key, object } of ledger.all<Service>("services").values()) {
-          const { type, loadBalancerClass } = object.spec;
-          const isWanted = type === "LoadBalancer" && loadBalancerClass === undefined && !isDeleting(object);
-          if (hasFinalizer(object, LOAD_BALANCER_FINALIZER) !== isWanted)
-            return `service ${key} ${isWanted ? "lacks" : "still has"} the finalizer of load balancers`;
-          if (isWanted && ingressOf(object).length === 0) return `service ${key} has no load balancer`;
+        for (const { object } of ledger.all<Service>("services").values()) {
+          const why = wrongLoadBalancer(object);
+          if (why !== null) return why;
         }
         return null;
       },
     });
   },
 };
+
+/** Describes what the controller of load balancers has yet to do for a service, or returns null. */
+export function wrongLoadBalancer(service: Service): string | null {
+  const { type, loadBalancerClass } = service.spec;
+  const isWanted = type === "LoadBalancer" && loadBalancerClass === undefined && !isDeleting(service);
+  if (hasFinalizer(service, LOAD_BALANCER_FINALIZER) !== isWanted)
+    return `service ${keyOf(service)} ${isWanted ? "lacks" : "still has"} the finalizer of load balancers`;
+  return isWanted && ingressOf(service).length === 0 ? `service ${keyOf(service)} has no load balancer` : null;
+}

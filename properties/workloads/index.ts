@@ -26,6 +26,7 @@ import { jobsEnd } from "./jobs-end.ts";
 import { commandsTakeEffect } from "./kubectl/commands-take-effect.ts";
 import { lostNodesHaveNoReadyPods } from "./lost-nodes-have-no-ready-pods.ts";
 import { noEvictionInFullDisruption } from "./no-eviction-in-full-disruption.ts";
+import { noLostWakeUps } from "./no-lost-wake-ups.ts";
 import { nothingLeaks } from "./nothing-leaks.ts";
 import { nothingOutlivesItsNamespace } from "./nothing-outlives-its-namespace.ts";
 import { oneActingLeader } from "./one-acting-leader.ts";
@@ -80,6 +81,7 @@ export const workloadProperties: readonly ClusterProperty[] = [
   statusesAreValid,
   commandsTakeEffect,
   updatesEndAvailable,
+  noLostWakeUps,
   recoveredNodesAreUntainted,
   replicaSetsConverge,
   replicationControllersConverge,

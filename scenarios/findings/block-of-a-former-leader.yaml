@@ -44,7 +44,7 @@ edits:
           const task: NodeIpamTask = { step: "readToFence", block: "", uid: "", tries: 0 };
           return { kind: "call", request: getRequest("nodes", "", name), task };
         }
-        if (unfenced.length > 0) return DONE;
+        if (unfenced.length > 0) return retry("a patch of a former leader may still be stored");
         const reserved = mapGet(turn.state.reserved, name);
         if (node === null) {
   - file: models/controllers/node-ipam/index.ts
@@ -75,6 +75,7 @@ edits:
         const unfenced = (turn.state.unfenced ?? []).filter((other) => other !== name);
         turn.state = { ...turn.state, unfenced };
         if (unfenced.length === 0) for (const node of turn.view<Node>("nodes").list()) turn.enqueue(node.metadata.name);
+        else turn.enqueue(name);
         return DONE;
       }
 

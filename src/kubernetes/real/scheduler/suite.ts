@@ -1,5 +1,6 @@
 /** The suite `scheduler` with Kubernetes' own scheduler in place of its model. */
 import { note } from "../../../../models/scheduler/notes.ts";
+import { noLostWakeUps } from "../../../../properties/workloads/no-lost-wake-ups.ts";
 import { schedulerSuite } from "../../suites/scheduler/suite.ts";
 import type { ClusterSuite } from "../../suites/shared/suite-base.ts";
 import type { RealBuild } from "../build/index.ts";
@@ -28,7 +29,7 @@ export function realSchedulerSuite(build: RealBuild, applied: readonly string[] 
     text: `The scheduler is that of ${build.origin}`,
     machine: (config) => realScheduler(config, { fixes: build.fixes, applied, isCompared: false }),
     properties: [],
-    unfit: UNFIT,
+    unfit: [...UNFIT, noLostWakeUps.id],
     replaces: (rule) => rule.startsWith("scheduler/") && !KEPT.includes(rule),
   });
 }
