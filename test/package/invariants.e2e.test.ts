@@ -46,7 +46,8 @@ test.each([
     project.write(`node_modules/seatrial/${path}`, source);
     project.write(`node_modules/seatrial/dist/${path.replace(/ts$/, "js")}`, await compileForPackage(source));
   }
-  project.write("tests.mjs", TESTS.replaceAll("fc.assert", "assert").replace('import { test } from "vitest";', RUNNER));
+  const tests = TESTS.replaceAll("fc.assert", "assert").replace('import { test } from "vitest";', RUNNER);
+  project.write("tests.mjs", await compileForPackage(tests));
   const { status, stdout, stderr } = project.run(process.execPath, ["tests.mjs", name]);
   expect(status, stderr).toBe(0);
   const [first, again] = JSON.parse(stdout);
