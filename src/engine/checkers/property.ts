@@ -126,6 +126,11 @@ export interface Monitor<T extends MachineTypes> extends Observer<T> {
    */
   pending?(): string | null;
   /**
+   * Beside `pending`: describes work that the system has accepted, and must finish without a further request. Returns
+   * null if there is none. A run with `phases.quiet` polls this hook first, and sends no probe until it returns null.
+   */
+  pendingBeforeProbes?(): string | null;
+  /**
    * For `eventually` properties: returns the objects that `pending` currently skips, fully or partly. Called once,
    * after the last poll.
    */

@@ -63,6 +63,7 @@ const HOOKS: Record<
     | "concerns"
     | "memory"
     | "pending"
+    | "pendingBeforeProbes"
     | "exemptions"
     | "mustRecover"
     | "isWaiting"
@@ -99,6 +100,7 @@ export function combineMonitors<T extends MachineTypes>(first: Monitor<T>, secon
   }
   const queries: Monitor<T> = {
     pending: () => first.pending?.() ?? second.pending?.() ?? null,
+    pendingBeforeProbes: () => first.pendingBeforeProbes?.() ?? second.pendingBeforeProbes?.() ?? null,
     exemptions: () => [...(first.exemptions?.() ?? []), ...(second.exemptions?.() ?? [])],
     mustRecover: () => [...(first.mustRecover?.() ?? []), ...(second.mustRecover?.() ?? [])],
     isWaiting: () => first.isWaiting?.() === true || second.isWaiting?.() === true,

@@ -17,6 +17,7 @@ const HOOKS = Object.keys({
   onFault: 0,
   onSync: 0,
   pending: 0,
+  pendingBeforeProbes: 0,
   exemptions: 0,
   mustRecover: 0,
   isWaiting: 0,

@@ -1,6 +1,7 @@
-import type { Micros } from "../../../../models/kernel/index.ts";
-import type { ObligationCounts } from "../../checkers/obligations.ts";
+import type { Draft, MachineTypes, Micros } from "../../../../models/kernel/index.ts";
+import { countsBySubject, type ObligationCounts } from "../../checkers/obligations.ts";
 import type { Evidence, Exemption } from "../../checkers/property.ts";
+import type { World } from "../../simulator/world.ts";
 import type { ClientTally } from "../suite/client-tally.ts";
 
 /** A property that did not hold in a run. */
@@ -74,4 +75,59 @@ export interface RunResult {
    * time order.
    */
   readonly choices: readonly number[];
+}
+
+/** The parts of a result that the world does not have. */
+interface Findings extends Pick<RunResult, "verdict" | "choices"> {
+  readonly reached: ReadonlySet<string>;
+  readonly exemption: string | null;
+  readonly exemptObjects: readonly ExemptObject[];
+  readonly missed: readonly MissedAction[];
+  readonly clients: ClientTally | undefined;
+  readonly remarks: readonly string[];
+  readonly obligations: ObligationCounts | undefined;
+}
+
+/** Builds the result of a run that has ended. Empty optional fields are left out. */
+export function resultOf<T extends MachineTypes>(world: World<T>, findings: Findings): RunResult {
+  const { exemptObjects, missed, clients, remarks, obligations } = findings;
+  const faultCounts: Record<string, number> = {};
+  for (const [kind, count] of world.faultCounts) faultCounts[kind] = count;
+  // A walk has few steps, and spreading the optional fields would take as long as several of them.
+  const result: Draft<RunResult> = {
+    verdict: findings.verdict,
+    hash: world.hash.digest(),
+    events: world.events,
+    virtualUs: world.now,
+    reached: [...findings.reached].sort(),
+    faultCounts,
+    struck: faultCounts,
+    coverage: world.coverage.table(),
+    excuse: findings.exemption,
+    choices: findings.choices,
+  };
+  if (exemptObjects.length > 0) result.exemptObjects = exemptObjects;
+  if (missed.length > 0) result.missed = missed;
+  if (clients !== undefined) result.clients = clients;
+  if (remarks.length > 0) result.remarks = [...new Set(remarks)];
+  if (obligations !== undefined) {
+    result.obligations = obligations;
+    const doubts = countsBySubject(obligations, "property/undoubted");
+    if (Object.keys(doubts).length > 0) result.doubts = doubts;
+  }
+  return result;
+}
+
+/** The exempt objects of a run, each once, with the reason of the first property that names it. */
+export function distinctExemptions({ exemptObjects = [] }: Pick<RunResult, "exemptObjects">): readonly Exemption[] {
+  return exemptObjects.filter(({ object }, i) => exemptObjects.findIndex((one) => one.object === object) === i);
+}
+
+/**
+ * Returns the reason why a run could not converge: the exemption of the whole run, or else that of an object that the
+ * system (not the object itself) blocks. Returns null if there is neither.
+ */
+export function obstacleOf({ excuse, exemptObjects }: Pick<RunResult, "excuse" | "exemptObjects">): string | null {
+  const blocked = exemptObjects?.find(({ isInherent }) => isInherent !== true);
+  return excuse ?? (blocked === undefined ? null : `${blocked.reason}: ${blocked.object}`);
 }

@@ -322,6 +322,38 @@ describe("the phases", () => {
   });
 });
 
+describe("probes that could repair a stall", () => {
+  /** Runs a system whose work ends at `doneUs`, or at its first probe. Returns the verdict and the time of that probe. */
+  function runWithWork(doneUs: number, parts: Readonly<Record<string, unknown>>, excuse: string | null = null) {
+    let probedUs: number | null = null;
+    const work = toyProperty("toy/work", "eventually", ({ now }) => {
+      const pending = () => (probedUs === null && now() < doneUs ? "the work is not done" : null);
+      return { pending, pendingBeforeProbes: pending };
+    });
+    const suite = toySuite([work], { probe: (world) => void (probedUs ??= world.now), excuse: () => excuse });
+    const { verdict } = runScenario(suite, toyScenario(parts));
+    return [verdict.kind === "violated" ? verdict.violation.explanation : verdict.kind, probedUs];
+  }
+  const NEVER = Number.POSITIVE_INFINITY;
+  const STALLED = "still pending 5 s after the heal: the work is not done";
+  const quiet = { phases: { chaosMs: 1000, settleMs: 5000, quiet: true } };
+
+  test("wait in a quiet run until the accepted work is done", () => {
+    expect(runWithWork(0, quiet)).toEqual(["holds", 1_100_000]);
+    expect(runWithWork(3_000_000, quiet)).toEqual(["holds", 3_000_000]);
+    expect(runWithWork(NEVER, quiet)).toEqual([STALLED, null]);
+    expect(runWithWork(NEVER, quiet, "no quorum")).toEqual(["holds", null]);
+  });
+
+  test("wait in a scenario without the field only if it has been idle for its whole time limit", () => {
+    const idle = { workload: toyPuts(1), phases: { chaosMs: 5000, settleMs: 5000 } };
+    expect(runWithWork(NEVER, idle)).toEqual([STALLED, null]);
+    expect(runWithWork(NEVER, { ...idle, workload: toyPuts(1, 2) })).toEqual(["holds", 5_100_000]);
+    const faults = [{ kind: "storm", atMs: 0, durationMs: 1 }];
+    expect(runWithWork(NEVER, { ...idle, faults })).toEqual(["holds", 5_100_000]);
+  });
+});
+
 describe("a run again", () => {
   const scenario = toyScenario({
     seed: 5,

@@ -11,7 +11,7 @@ export interface ConvergenceHooks<T extends MachineTypes, S> {
   readonly settle?: Settle;
   /**
    * Called at each periodic convergence check (poll) after the faults are healed. A suite can make requests here, to
-   * see whether the system answers.
+   * see whether the system answers. With `phases.quiet`, the calls begin once no monitor is `pendingBeforeProbes`.
    */
   probe(world: World<T>, poll: number): void;
   /**

@@ -86,6 +86,10 @@ export function phasesSchema(settleMs: number) {
         [],
         "Processes that do not start again at the heal. Only as many are lost as the system must tolerate.",
       ),
+      quiet: optional(
+        Schema.Boolean,
+        "Whether the system must finish its accepted work after the heal before it gets any probe. Left out: only if there are no faults, and no operation in the last `settleMs`.",
+      ),
     }),
     PHASES,
   );
