@@ -9,6 +9,9 @@ import { graceUs } from "./settling.ts";
  * Checks that all members eventually apply the leader's log. New entries may arrive all the time, so the property has a
  * target: the leader's last index at some moment. When all members have applied it, the target moves on. The property
  * is pending until the first target is met, and whenever a later one is not met within the grace time.
+ *
+ * The whole log must be applied without a further request. In etcd's raft, a leader appends an entry of its own term when
+ * it is elected, and each reply to a heartbeat makes it send the entries that the follower lacks.
  */
 export const membersConverge: RaftProperty = {
   id: "raft/members-converge",
@@ -35,7 +38,14 @@ export const membersConverge: RaftProperty = {
           return null;
         }
         if (met && context.now() - setAt <= graceUs(leader)) return null;
-        return `${behind.id} has applied index ${behind.state.lastApplied} of ${target}, ${leader.id} leads and has committed index ${leader.state.commitIndex}`;
+        return describeLag(behind, leader, target);
+      },
+      pendingBeforeProbes() {
+        const leader = currentLeader(context.processes);
+        if (leader === null) return `no member leads: ${describeMembers(context.processes)}`;
+        const last = lastIndex(leader.state.log);
+        const behind = firstBehind(context, leader, last);
+        return behind && describeLag(behind, leader, last);
       },
     };
   },
@@ -48,4 +58,8 @@ function firstBehind(context: RaftContext, leader: Member, target: Index): Membe
     if (process.state.lastApplied < target) return process;
   }
   return null;
+}
+
+function describeLag(behind: Member, leader: Member, target: Index): string {
+  return `${behind.id} has applied index ${behind.state.lastApplied} of ${target}, ${leader.id} leads and has committed index ${leader.state.commitIndex}`;
 }

@@ -1,7 +1,7 @@
 import type { Micros, RequestId } from "../../models/kernel/index.ts";
 import { currentLeader, describeMembers, inForce, isMember, takesPart } from "./quorum.ts";
 import type { Member, RaftProperty } from "./raft-property.ts";
-import { graceUs } from "./settling.ts";
+import { graceUs, noGraceUs } from "./settling.ts";
 
 /** The prefix of the IDs of the probe proposals, which the harness sends after the faults have ended. */
 export const PROBE = "probe";
@@ -12,7 +12,8 @@ export const PROBE = "probe";
  * after the faults have ended must commit.
  *
  * A deposed leader learns the fate of its proposal when it applies the entry at that index. Until the cluster's log has
- * grown that far, the answer may wait; `raft/members-converge` checks that the member then applies the entry.
+ * grown that far, the answer may wait; `raft/members-converge` checks that the member then applies the entry. This
+ * is the one answer that needs further requests. etcd's raft does not answer such a proposal at all.
  */
 export const proposalsSettle: RaftProperty = {
   id: "raft/proposals-settle",
@@ -25,14 +26,26 @@ export const proposalsSettle: RaftProperty = {
     const open: Map<RequestId, Micros>[] = [];
     let probed = false;
 
-    function firstLate(process: Member, leader: Member): RequestId | null {
+    function firstLate(process: Member, allowedUs: Micros): RequestId | null {
       const proposals = open[process.index];
       if (proposals === undefined) return null;
       for (const [id, madeAt] of proposals) {
         // The proposals are ordered by time, so if this one is still within its grace time, all later ones are too.
-        if (context.now() - madeAt <= graceUs(leader)) return null;
+        if (context.now() - madeAt <= allowedUs) return null;
         const waiting = process.state.pendingProposals.find((proposal) => proposal.id === id);
         if (waiting === undefined || waiting.index <= process.state.lastApplied) return id;
+      }
+      return null;
+    }
+
+    function findUnanswered(graceOf: (leader: Member) => Micros): string | null {
+      const leader = currentLeader(context.processes);
+      if (leader === null) return `no member leads: ${describeMembers(context.processes)}`;
+      const configuration = inForce(leader.state);
+      for (const process of context.processes) {
+        if (!takesPart(process) || !isMember(configuration, process.id)) continue;
+        const late = firstLate(process, graceOf(leader));
+        if (late !== null) return `${process.id} has not answered ${late}`;
       }
       return null;
     }
@@ -52,17 +65,8 @@ export const proposalsSettle: RaftProperty = {
       onCrash(process) {
         open[process.index]?.clear();
       },
-      pending() {
-        const leader = currentLeader(context.processes);
-        if (leader === null) return `no member leads: ${describeMembers(context.processes)}`;
-        const configuration = inForce(leader.state);
-        for (const process of context.processes) {
-          if (!takesPart(process) || !isMember(configuration, process.id)) continue;
-          const late = firstLate(process, leader);
-          if (late !== null) return `${process.id} has not answered ${late}`;
-        }
-        return probed ? null : "no proposal made after the heal is committed yet";
-      },
+      pending: () => findUnanswered(graceUs) ?? (probed ? null : "no proposal made after the heal is committed yet"),
+      pendingBeforeProbes: () => findUnanswered(noGraceUs),
     };
   },
 };

@@ -1,8 +1,8 @@
 import type { Micros, RequestId } from "../../models/kernel/index.ts";
 import type { Term } from "../../models/raft/types.ts";
 import { currentLeader, describeMembers, inForce, isMember, takesPart } from "./quorum.ts";
-import type { RaftProperty } from "./raft-property.ts";
-import { graceUs } from "./settling.ts";
+import type { Member, RaftProperty } from "./raft-property.ts";
+import { graceUs, noGraceUs } from "./settling.ts";
 
 /** The process that has to act next for a read to be answered. `nobody`: a message is on its way, or was lost. */
 type Turn = "the member" | "the leader" | "nobody";
@@ -41,6 +41,24 @@ export const readsEnd: RaftProperty = {
       }
     }
 
+    function findUnanswered(graceOf: (leader: Member) => Micros): string | null {
+      if (count === 0) return null;
+      const leader = currentLeader(context.processes);
+      if (leader === null) return `no member leads: ${describeMembers(context.processes)}`;
+      const configuration = inForce(leader.state);
+      for (const process of context.processes) {
+        const { id, index } = process;
+        if (!takesPart(process) || !isMember(configuration, id)) continue;
+        for (const [read, { askedAt, term, turn }] of open[index] ?? []) {
+          if (context.now() - askedAt <= graceOf(leader)) continue;
+          if (turn !== "nobody") return `read ${read} of ${id} is not answered: it is for ${turn} to act`;
+          if (term < process.state.currentTerm)
+            return `read ${read} of ${id} is not answered, although its term ${term} is over`;
+        }
+      }
+      return null;
+    }
+
     return {
       concerns: { changes: [], received: ["readIndex", "readIndexReply"], messages: ["readIndex", "readIndexReply"] },
       onRequest({ index }, id, body) {
@@ -68,23 +86,9 @@ export const readsEnd: RaftProperty = {
         count -= open[index]?.size ?? 0;
         open[index]?.clear();
       },
-      pending() {
-        if (count === 0) return null;
-        const leader = currentLeader(context.processes);
-        if (leader === null) return `no member leads: ${describeMembers(context.processes)}`;
-        const configuration = inForce(leader.state);
-        for (const process of context.processes) {
-          const { id, index } = process;
-          if (!takesPart(process) || !isMember(configuration, id)) continue;
-          for (const [read, { askedAt, term, turn }] of open[index] ?? []) {
-            if (context.now() - askedAt <= graceUs(leader)) continue;
-            if (turn !== "nobody") return `read ${read} of ${id} is not answered: it is for ${turn} to act`;
-            if (term < process.state.currentTerm)
-              return `read ${read} of ${id} is not answered, although its term ${term} is over`;
-          }
-        }
-        return null;
-      },
+      pending: () => findUnanswered(graceUs),
+      // In etcd's raft, each heartbeat repeats the confirmation of the waiting reads, so they need no further request.
+      pendingBeforeProbes: () => findUnanswered(noGraceUs),
     };
   },
 };

@@ -9,3 +9,8 @@ import type { Member } from "./raft-property.ts";
 export function graceUs(leader: Member): Micros {
   return 2 * leader.config.electionTimeoutMaxUs;
 }
+
+/** Before the first probe, nothing new arrives, and so all work that is in progress counts as unfinished. */
+export function noGraceUs(): Micros {
+  return 0;
+}

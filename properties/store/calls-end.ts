@@ -67,11 +67,12 @@ export const callsEnd: StoreProperty = {
         // A contender for a lock waits until all others have held it, and later work in its session waits, too.
         let holdingUs = 0;
         for (const work of open.values()) holdingUs += work.holdsUs;
-        for (const [id, { client, session, askedAt, kind }] of open) {
+        for (const [id, work] of open) {
+          const { client, session, askedAt } = work;
           if (client.status !== "up" || askedAt > until || awaitsLostMember(context, client, session)) continue;
           if (now - Math.max(askedAt, healedAt) < holdingUs) continue;
           if (now - until <= graceUs(client) && until > healedAt) continue;
-          return `${client.id} has not ended ${id}, ${kind}, asked for ${Math.round((now - askedAt) / 1000)} ms ago`;
+          return describeOpen(id, work, now);
         }
         if (![...open.values()].some(({ client, askedAt }) => client.status === "up" && askedAt <= until)) until = now;
         if (succeeded || !context.processes.some((process) => isClient(process) && process.status === "up"))
@@ -79,13 +80,32 @@ export const callsEnd: StoreProperty = {
         for (const { client, session } of news.values()) if (awaitsLostMember(context, client, session)) return null;
         return "nothing that a client was asked to do since the heal has succeeded yet";
       },
+      pendingBeforeProbes() {
+        for (const [id, work] of open) {
+          const { client, session } = work;
+          if (client.status !== "up" || awaitsLostMember(context, client, session)) continue;
+          // Locks and leases are held for seconds, and waiting for their end would make runs much longer.
+          const present = requestOf(client, session);
+          if (present === undefined || holdsUs(present) === 0) return describeOpen(id, work, context.now());
+        }
+        return null;
+      },
     };
   },
 };
 
+function describeOpen(id: RequestId, { client, kind, askedAt }: Open, now: Micros): string {
+  return `${client.id} has not ended ${id}, ${kind}, asked for ${Math.round((now - askedAt) / 1000)} ms ago`;
+}
+
+/** Returns the request that a session is working on. */
+function requestOf({ state }: Client, session: number): ClientRequest | undefined {
+  return state.sessions[session % state.sessions.length]?.work?.request;
+}
+
 /** Whether a session is busy with a call that must go to a member that will never answer. */
-function awaitsLostMember({ processes }: StoreContext, { state }: Client, session: number): boolean {
-  const request = state.sessions[session % state.sessions.length]?.work?.request;
+function awaitsLostMember({ processes }: StoreContext, client: Client, session: number): boolean {
+  const request = requestOf(client, session);
   return (
     request?.kind === "call" && processes.some((process) => process.id === request.endpoint && !takesPart(process))
   );

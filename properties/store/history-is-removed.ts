@@ -16,21 +16,20 @@ export const historyIsRemoved: StoreProperty = {
   monitor(context) {
     /** For each member, by process index, the latest content in which no compacted history was left to remove. */
     const clean: (StoreState | undefined)[] = [];
-    return {
-      pending() {
-        for (const member of membersOf(context.processes)) {
-          if (!takesPart(member)) continue;
-          const content = member.state.raft.application;
-          const known = clean[member.index];
-          if (known?.compactRevision === content.compactRevision && known.eventsFrom === content.eventsFrom) continue;
-          const left = leftOver(content);
-          if (left !== null)
-            return `${member.id} still has ${left}, after a compaction to revision ${content.compactRevision}`;
-          clean[member.index] = content;
-        }
-        return null;
-      },
-    };
+    function pending(): string | null {
+      for (const member of membersOf(context.processes)) {
+        if (!takesPart(member)) continue;
+        const content = member.state.raft.application;
+        const known = clean[member.index];
+        if (known?.compactRevision === content.compactRevision && known.eventsFrom === content.eventsFrom) continue;
+        const left = leftOver(content);
+        if (left !== null)
+          return `${member.id} still has ${left}, after a compaction to revision ${content.compactRevision}`;
+        clean[member.index] = content;
+      }
+      return null;
+    }
+    return { pending, pendingBeforeProbes: pending };
   },
 };
 

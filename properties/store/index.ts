@@ -31,6 +31,7 @@ import { setComplete } from "./set-complete.ts";
 import { storeSituations } from "./sometimes/index.ts";
 import { STORE_STATE } from "./state-format.ts";
 import type { StoreProperty } from "./store-property.ts";
+import { waitingWorkIsScheduled } from "./waiting-work-is-scheduled.ts";
 import { watchFlowControl } from "./watch-flow-control.ts";
 import { watchProgressOnRequest } from "./watch-progress-on-request.ts";
 import { watchStreamsEnd } from "./watch-streams-end.ts";
@@ -72,6 +73,7 @@ export const storeProperties: readonly StoreProperty[] = reading(STORE_STATE, [
   watchFlowControl,
   watchProgressOnRequest,
   watchStreamsEnd,
+  waitingWorkIsScheduled,
   backendCommits,
   historyIsRemoved,
   clientRetries,

@@ -17,17 +17,19 @@ export const leasesExpire: StoreProperty = {
     const ledger = leaseLedgerOf(context);
     const driftBound = driftBoundOf(context);
     const grace = graceUs(context);
+    function pending(): string | null {
+      const now = context.now();
+      for (const { id, ttlUs, grantedAt, askedAt } of ledger.alive.values()) {
+        const since = Math.max(grantedAt, askedAt, ledger.primaryAt);
+        if (now - since > (ttlUs + grace) * driftBound)
+          return `lease ${id} of ${ttlUs} us is still there, ${now - since} us after anybody asked to renew it or took it over`;
+      }
+      return null;
+    }
     return ledger.feed.with({
       concerns: { changes: [], messages: [], notes: [] },
-      pending() {
-        const now = context.now();
-        for (const { id, ttlUs, grantedAt, askedAt } of ledger.alive.values()) {
-          const since = Math.max(grantedAt, askedAt, ledger.primaryAt);
-          if (now - since > (ttlUs + grace) * driftBound)
-            return `lease ${id} of ${ttlUs} us is still there, ${now - since} us after anybody asked to renew it or took it over`;
-        }
-        return null;
-      },
+      pending,
+      pendingBeforeProbes: pending,
     });
   },
 };

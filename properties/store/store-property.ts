@@ -160,6 +160,7 @@ function lifted(views: readonly (RaftView | undefined)[], monitor: Monitor<RaftT
     },
     onFault: (kind) => monitor.onFault!(kind),
     pending: () => monitor.pending!(),
+    pendingBeforeProbes: () => monitor.pendingBeforeProbes!(),
     atEnd: () => monitor.atEnd!(),
   };
   const result: Monitor<StoreWorldTypes> = monitor.concerns === undefined ? {} : { concerns: monitor.concerns };

@@ -34,9 +34,8 @@ export const watchesCatchUp: StoreProperty = {
         for (const [id, client] of asked) if (client === process) asked.delete(id);
       },
       pending() {
-        for (const [id, client] of asked)
-          if (client.status === "up" && !client.state.watches.some(({ work }) => work === id))
-            return `${client.id} neither serves watch ${id} nor has ended it`;
+        const forgotten = firstForgotten(asked);
+        if (forgotten !== null) return forgotten;
         const { latest } = ledger.history.events;
         if (target < 0) target = latest;
         const behind = firstBehind(context, ledger, target);
@@ -48,9 +47,18 @@ export const watchesCatchUp: StoreProperty = {
         }
         return met && context.now() - setAt <= grace ? null : behind;
       },
+      // etcd's syncWatchersLoop runs on a timer, so a watcher that is behind needs no further write.
+      pendingBeforeProbes: () => firstForgotten(asked) ?? firstBehind(context, ledger, ledger.history.events.latest),
     });
   },
 };
+
+function firstForgotten(asked: ReadonlyMap<RequestId, Client>): string | null {
+  for (const [id, client] of asked)
+    if (client.status === "up" && !client.state.watches.some(({ work }) => work === id))
+      return `${client.id} neither serves watch ${id} nor has ended it`;
+  return null;
+}
 
 function firstBehind(context: StoreContext, ledger: WatchLedger, target: Revision): string | null {
   for (const process of context.processes) {

@@ -58,6 +58,11 @@ describe("with a seeded bug", () => {
     expect(violation(result!)).toContain("raft/linearizable-reads: read op5 at m1 sees index 3");
   });
 
+  test("HX02, the removal stalls, and no probe repairs it", async () => {
+    const [result] = await runWithBug("HX02", "idle-removal", "raft");
+    expect(violation(result!)).toMatch(/^raft\/membership-change-completes: .* is not committed$/);
+  });
+
   test("R21, a leader steps down when nobody else has the configuration without it", async () => {
     const [result] = await runWithBug("R21", "leader-removes-itself", "outcomes");
     expect(mismatchOf(named("leader-removes-itself"), result!)?.explanation).toContain("configuration-reverted");

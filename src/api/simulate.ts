@@ -221,6 +221,8 @@ export interface SuiteDefinition<T extends MachineTypes> extends Omit<Simulation
   readonly calendarStartMs?: number;
   /** Generated scenarios record it, because the exports are part of the hash of a stored scenario. */
   readonly exportsOmitInternals?: boolean;
+  /** Whether generated scenarios have `phases.quiet`, because the probes of `more` could repair a stall. */
+  readonly isQuiet?: boolean;
   /** Returns remarks about the limitations of a run that uses these service implementations. */
   remarks?(engines: Readonly<Record<ProcessId, string>>): readonly string[];
   /**
@@ -260,9 +262,11 @@ export function createSuite<T extends MachineTypes>(name: string, simulation: Su
   const recorded = Object.keys(engines).length > 0 && { engines };
   const scenarioWith = ({
     system: drawn,
+    phases = { chaosMs, settleMs },
     ...parts
   }: {
     readonly system?: object;
+    readonly phases?: object;
     readonly workload?: unknown;
   }): SimulationScenario => {
     const system = {
@@ -271,7 +275,7 @@ export function createSuite<T extends MachineTypes>(name: string, simulation: Su
       ...(exportsOmitInternals && { exportsOmitInternals }),
       ...drawn,
     };
-    const defaults = { suite: id, phases: { chaosMs, settleMs }, system };
+    const defaults = { suite: id, phases: simulation.isQuiet ? { ...phases, quiet: true } : phases, system };
     return decode(schema, { ...defaults, ...parts }, `a scenario of ${name}`) as SimulationScenario;
   };
   const {

@@ -74,11 +74,12 @@ function guardProperty<T extends MachineTypes>(property: Property<T>, finderOf: 
         <Args extends unknown[], Result>(call: (...args: Args) => Result) =>
         (...args: Args) =>
           find() === null ? call.apply(monitor, args) : null;
-      const { onBoot, onStep, pending, atEnd } = monitor;
+      const { onBoot, onStep, pending, pendingBeforeProbes, atEnd } = monitor;
       const guarded: Monitor<T> = {
         ...(onBoot && { onBoot: unlessBlocked(onBoot) }),
         ...(onStep && { onStep: unlessBlocked(onStep) }),
         ...(pending && { pending: unlessBlocked(pending) }),
+        ...(pendingBeforeProbes && { pendingBeforeProbes: unlessBlocked(pendingBeforeProbes) }),
         atEnd() {
           const found = find();
           if (found === null) atEnd?.call(monitor);

@@ -49,7 +49,11 @@ function goalIn(context: HistoryContext<ProgramTypes>, workload: MessageWorkload
   return workload.nextGoal(calls, calls.slice(progressByHistory.get(history)!.firstCall ?? calls.length));
 }
 
-/** Makes the clients of a suite go on after the faults, until all goals are reached. */
+/**
+ * Makes the clients of a suite go on after the faults, until all goals are reached. A final write would also repair a
+ * Raft log that has stalled, so the requests wait for that log. Nothing else is demanded before them: a correct system
+ * may leave a call unanswered, or repair a replica only when it is read.
+ */
 export function withFinalRequests(
   definition: SuiteDefinition<ProgramTypes>,
   workload: MessageWorkload,
@@ -58,6 +62,7 @@ export function withFinalRequests(
   const common = definition.workload!;
   return {
     ...definition,
+    isQuiet: definition.raft !== undefined,
     workload: {
       ...common,
       clients(world, scenario) {

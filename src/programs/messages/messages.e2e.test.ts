@@ -183,6 +183,38 @@ test("a correct Raft library has no false alarm", () => {
   expect(campaign(suiteOf({ program, nodes: 3, library: true, durable: true }), 6).problems).toEqual([]);
 });
 
+describe("the final writes of a library", () => {
+  /** Runs the example with an edit. The messages about its only write are lost. */
+  function verdictWith(find: string, replacement: string, isQuiet = true) {
+    const source = textOf("../../../examples/raft-library/raft.mjs");
+    expect(source).toContain(find);
+    const member = textOf("../../../examples/raft-library/member.mjs");
+    const folder = folderWith({ "member.mjs": member, "raft.mjs": source.replace(find, replacement) });
+    const suite = suiteOf({ program: join(folder, "member.mjs"), nodes: 3, library: true });
+    const { quiet } = scenarioOf(suite, { profile: suite.profiles["quick"]!, seed: 1 }, 0).phases;
+    const workload = ["n1", "n2", "n3"].map((to) => ({ kind: "request", atMs: 1500, to, n: 0 }));
+    const faults = [{ kind: "storm", atMs: 1490, durationMs: 50, loss: 1 }];
+    const phases = { chaosMs: 1600, settleMs: 4000, quiet: isQuiet && quiet };
+    const { verdict } = runScenario(suite, decode(suite.schema, { suite: "it", workload, faults, phases }, "it"));
+    return JSON.stringify(verdict);
+  }
+
+  test("do not hide that lost entries are sent again only with the next one", () => {
+    const entries = "const entries = this.log.slice(prevIndex);";
+    const onlyNew = `const isNew = this["sent to " + peer] !== this.log.length;
+      this["sent to " + peer] = this.log.length;
+      const entries = isNew ? this.log.slice(prevIndex) : [];`;
+    expect(verdictWith(entries, onlyNew)).toMatch(/raft-logs-converge.*no further request arrives/);
+    expect(verdictWith(entries, onlyNew, false)).toMatch(HOLDS);
+    expect(verdictWith(entries, entries)).toMatch(HOLDS);
+  });
+
+  test("still come if a correct library needs them", () => {
+    // Without an entry of its own, a leader cannot commit earlier ones.
+    expect(verdictWith("this.append(null);", "this.#replicate();")).toMatch(HOLDS);
+  });
+});
+
 describe.skipIf(!HAS_GO)("in Go", () => {
   const moduleWith = (files: object) => folderWith({ "go.mod": "module member\n\ngo 1.17\n", ...files });
 

@@ -13,6 +13,10 @@ function share(predicate: (scenario: (typeof scenarios)[number]) => boolean): nu
   return scenarios.filter(predicate).length / scenarios.length;
 }
 
+function isCut({ workload, phases }: Pick<(typeof scenarios)[number], "workload" | "phases">): boolean {
+  return workload.at(-1)?.atMs === phases.chaosMs - 1;
+}
+
 describe("a generated scenario", () => {
   test("fits its schema, has no errors, and survives a JSON round trip", () => {
     for (const scenario of scenarios.slice(0, sampleSize({ quick: 20, full: scenarios.length }))) {
@@ -26,7 +30,7 @@ describe("a generated scenario", () => {
 
   test("keeps within its profile, and lists its actions in the order of their times", () => {
     for (const { workload, faults, phases } of scenarios) {
-      expect(phases.chaosMs).toBeGreaterThanOrEqual(2000);
+      if (!isCut({ workload, phases })) expect(phases.chaosMs).toBeGreaterThanOrEqual(2000);
       expect(phases.chaosMs).toBeLessThanOrEqual(profile.chaosMsMax);
       for (const list of [workload, faults]) {
         const times = list.map(({ atMs }) => atMs);
@@ -91,6 +95,13 @@ describe("generated scenarios differ in kind", () => {
     expect(share(({ system }) => system.voters === 3)).toBeGreaterThan(0.3);
     expect(share(({ faults }) => faults.some(({ on }) => on !== undefined))).toBeGreaterThan(0.2);
     expect(share(({ faults }) => faults.length === 0)).toBeGreaterThan(0.005);
+  });
+
+  test("all are quiet, and some end right after an operation of each kind", () => {
+    expect(share(({ phases }) => phases.quiet === true)).toBe(1);
+    expect(share(isCut)).toBeGreaterThan(0.2);
+    expect(share(isCut)).toBeLessThan(0.4);
+    expect(new Set(scenarios.filter(isCut).map(({ workload }) => workload.at(-1)!.kind)).size).toBe(5);
   });
 
   test("most requests go to the leader", () => {

@@ -1,3 +1,10 @@
+/**
+ * Generates random scenarios for a Raft cluster, with fast-check.
+ *
+ * Each scenario is drawn in two steps. The first chooses a cluster, and the kinds of fault and operation that the run may
+ * use (swarm testing). The second fills the run with those, and with episodes: groups of faults and operations that are
+ * timed to provoke one situation, such as an isolated leader.
+ */
 import { chaosDuration, clockDriftMax, inTimeOrder, raftConfig, weighted } from "../../engine/generators/arbitrary.ts";
 import {
   CLOCK_RATES,
@@ -9,10 +16,12 @@ import {
 import { type Arbitrary, fc } from "../../engine/harness/suite/fast-check.ts";
 import type { Profile } from "../../engine/harness/suite/suite.ts";
 import type { Fault } from "../../engine/simulator/faults.ts";
+import { withQuietEnding } from "../shared/quiet-endings.ts";
 import { operationTime, paced, type RaftSwarm, scenarioOnRaft, sometimesAt } from "../shared/raft-scenario.ts";
 import { raftEpisodeArbitrary } from "./episodes.ts";
 import { memberIdsOf, type RaftOperation, type RaftScenario, type RaftSystemSpec } from "./scenario.ts";
 
+/** The kinds of operation that a run may have beside proposals, which every run has. */
 const OPERATION_KINDS = ["read", "changeMembership", "leaveJoint", "transferLeadership"] as const;
 
 /**
@@ -20,48 +29,6 @@ const OPERATION_KINDS = ["read", "changeMembership", "leaveJoint", "transferLead
  * refused. Faults that need unsynced writes in two files are omitted, because members wait for each fsync.
  */
 export const RAFT_FAULTS: readonly Fault["kind"][] = [...COMMON_FAULTS, "partial", "hungDisk"];
-
-/** The subset of features that one run uses (swarm testing), so that runs differ in kind and not only in detail. */
-interface Swarm extends RaftSwarm<RaftSystemSpec> {
-  readonly operations: readonly (typeof OPERATION_KINDS)[number][];
-}
-
-/** Random scenarios for a Raft cluster. The weights make sure that leaders are elected, deposed and replaced. */
-export function raftScenario(profile: Profile): Arbitrary<RaftScenario> {
-  return swarm(profile).chain((drawn) => scenarioIn(paced(drawn, 2000), profile));
-}
-
-function swarm(profile: Profile): Arbitrary<Swarm> {
-  return fc.noBias(
-    fc.record({
-      faults: fc.subarray([...RAFT_FAULTS], { minLength: 0 }),
-      operations: fc.subarray([...OPERATION_KINDS], { minLength: 0 }),
-      chaosMs: chaosDuration(2000, profile),
-      system: systemSpec,
-      driftMax: clockDriftMax,
-    }),
-  );
-}
-
-const systemSpec: Arbitrary<RaftSystemSpec> = fc
-  .record({
-    voters: weighted([2, 1], [9, 3], [5, 5], [1, 7], [1, 2], [1, 4]),
-    learners: weighted([4, 0], [1, 1], [1, 2]),
-    spares: weighted([3, 0], [1, 1], [1, 2]),
-    config: raftConfig,
-    override: weighted<RaftSystemSpec["overrides"][string] | null>(
-      [12, null],
-      [1, { preVote: false }],
-      [1, { preVote: true }],
-      [1, { checkQuorum: false }],
-      [1, { checkQuorum: true }],
-    ),
-  })
-  .map(({ override, ...system }) => {
-    // Leases need every member to ignore votes.
-    const isUnsafe = system.config.readMode === "lease" && override?.checkQuorum === false;
-    return { ...system, overrides: override === null || isUnsafe ? {} : { m1: override } };
-  });
 
 /**
  * The names of the observations (notes) that a Raft member emits in the middle of a transition, such as an election.
@@ -82,8 +49,56 @@ const MOMENTS = [
   "read/round-started",
 ];
 
-function scenarioIn(drawn: Swarm, profile: Profile): Arbitrary<RaftScenario> {
-  const { system, chaosMs, operations } = drawn;
+/** The shortest fault phase that is drawn. It leaves time for an election and a few requests. */
+const CHAOS_MS_MIN = 2000;
+
+/** The subset of features that one run uses, so that runs differ in kind and not only in detail. */
+interface Swarm extends RaftSwarm<RaftSystemSpec> {
+  readonly operations: readonly (typeof OPERATION_KINDS)[number][];
+}
+
+/** Random scenarios for a Raft cluster. The weights make sure that leaders are elected, deposed and replaced. */
+export function raftScenario(profile: Profile): Arbitrary<RaftScenario> {
+  const scenarios = anySwarm(profile).chain((swarm) => anyScenarioIn(paced(swarm, CHAOS_MS_MIN), profile));
+  return withQuietEnding(scenarios);
+}
+
+function anySwarm(profile: Profile): Arbitrary<Swarm> {
+  return fc.noBias(
+    fc.record({
+      faults: fc.subarray([...RAFT_FAULTS], { minLength: 0 }),
+      operations: fc.subarray([...OPERATION_KINDS], { minLength: 0 }),
+      chaosMs: chaosDuration(CHAOS_MS_MIN, profile),
+      system: anyCluster,
+      driftMax: clockDriftMax,
+    }),
+  );
+}
+
+/** Most clusters have three or five voters. In some, one member has other settings than the rest. */
+const anyCluster: Arbitrary<RaftSystemSpec> = fc
+  .record({
+    voters: weighted([2, 1], [9, 3], [5, 5], [1, 7], [1, 2], [1, 4]),
+    learners: weighted([4, 0], [1, 1], [1, 2]),
+    spares: weighted([3, 0], [1, 1], [1, 2]),
+    config: raftConfig,
+    override: weighted<RaftSystemSpec["overrides"][string] | null>(
+      [12, null],
+      [1, { preVote: false }],
+      [1, { preVote: true }],
+      [1, { checkQuorum: false }],
+      [1, { checkQuorum: true }],
+    ),
+  })
+  .map(({ override, ...system }) => {
+    // Leases need every member to ignore votes.
+    const isUnsafe = system.config.readMode === "lease" && override?.checkQuorum === false;
+    return { ...system, overrides: override === null || isUnsafe ? {} : { m1: override } };
+  });
+
+function anyScenarioIn(swarm: Swarm, profile: Profile): Arbitrary<RaftScenario> {
+  const { system, chaosMs, operations } = swarm;
+  const { electionTimeoutMs } = system.config;
   const members = memberIdsOf(system);
   const voters = members.slice(0, system.voters);
   const enabled = {
@@ -91,25 +106,24 @@ function scenarioIn(drawn: Swarm, profile: Profile): Arbitrary<RaftScenario> {
     changes: operations.includes("changeMembership"),
     transfers: operations.includes("transferLeadership"),
   };
-  const episode = raftEpisodeArbitrary(
-    { members, voters, chaosMs, electionTimeoutMs: system.config.electionTimeoutMs },
-    enabled,
-  );
   const generators = {
     voters,
-    operation: sometimesAt(MOMENTS, operation(drawn, members)),
-    episode,
-    faultContext: faultContext(drawn, members),
+    operation: sometimesAt(MOMENTS, anyOperation(swarm, members)),
+    episode: raftEpisodeArbitrary({ members, voters, chaosMs, electionTimeoutMs }, enabled),
+    faultContext: faultContextOf(swarm, members),
   };
-  return scenarioOnRaft("raft", drawn, generators, profile).map((scenario) => ({
+  return scenarioOnRaft("raft", swarm, generators, profile).map((scenario) => ({
     ...scenario,
-    workload: inTimeOrder(scenario.workload, chaosMs).map((op, i) =>
-      op.kind === "propose" ? { ...op, command: `c${i}` } : op,
-    ),
+    workload: inTimeOrder(scenario.workload, chaosMs).map(withUniqueCommand),
   }));
 }
 
-function operation({ operations, chaosMs, system }: Swarm, members: readonly string[]): Arbitrary<RaftOperation> {
+/** Numbers the command of a proposal, so that the properties can tell all entries apart. */
+function withUniqueCommand(operation: RaftOperation, index: number): RaftOperation {
+  return operation.kind === "propose" ? { ...operation, command: `c${index}` } : operation;
+}
+
+function anyOperation({ operations, chaosMs, system }: Swarm, members: readonly string[]): Arbitrary<RaftOperation> {
   const member = fc.constantFrom(...members);
   // Most requests go to the leader.
   const to = fc.oneof({ weight: 4, arbitrary: fc.constant("leader") }, { weight: 1, arbitrary: member });
@@ -148,7 +162,8 @@ function operation({ operations, chaosMs, system }: Swarm, members: readonly str
   );
 }
 
-function faultContext({ system, chaosMs }: Swarm, members: readonly string[]): FaultContext {
+/** Describes the targets of the faults, and the points in a step of a member at which they may be injected. */
+function faultContextOf({ system, chaosMs }: Swarm, members: readonly string[]): FaultContext {
   const { electionTimeoutMs, readMode } = system.config;
   const target = fc.oneof(
     { weight: 1, arbitrary: fc.constant("leader") },

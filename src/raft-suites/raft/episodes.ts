@@ -34,6 +34,7 @@ export function raftEpisodeArbitrary(
   if (asking.read !== null) kinds.push(lateHeartbeatReplies(context, asking.read));
   if (enabled.changes) {
     kinds.push(membershipChanges(context), partitionedJointChange(context, base.voters));
+    if (base.voters.length > 1) kinds.push(scaleDown(context, base.voters));
     const others = base.members.slice(base.voters.length);
     if (others.length > 0) kinds.push(voterReplacement(context, base.voters, others));
   }
@@ -111,6 +112,27 @@ function membershipChanges(context: EpisodeContext<RaftOperation>): Arbitrary<Ep
       });
       return { faults, workload };
     });
+}
+
+/** The voters are removed one at a time until one is left, so the quorum goes through each of its sizes. */
+function scaleDown(
+  { electionTimeoutMs: timeout, chaosMs }: EpisodeContext<RaftOperation>,
+  voters: readonly string[],
+): Arbitrary<Episode<RaftOperation>> {
+  const count = voters.length - 1;
+  return fc
+    .record({
+      atMs: episodeStartMs(chaosMs, timeout),
+      removed: fc.shuffledSubarray([...voters], { minLength: count, maxLength: count }),
+      gapMs: fc.integer({ min: 10, max: timeout * 3 }),
+    })
+    .map(({ atMs, removed, gapMs }) => ({
+      faults: [],
+      workload: removed.map((member, i): RaftOperation => {
+        const changes = [{ kind: "removeMember", member } as const];
+        return { kind: "changeMembership", atMs: atMs + i * gapMs, to: "leader", changes, joint: false };
+      }),
+    }));
 }
 
 /**

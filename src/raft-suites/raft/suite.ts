@@ -1,3 +1,7 @@
+/**
+ * Defines the suite `raft`. A suite gives the engine all that it needs to test one system: the processes, a generator of
+ * scenarios, the properties, and the code that turns the operations of a scenario into requests.
+ */
 import { RAFT_NOTES } from "../../../models/raft/index.ts";
 import { consistentReplies, consistentRepliesOfChain } from "../../../properties/raft/consistent-replies.ts";
 import { raftProperties } from "../../../properties/raft/index.ts";
@@ -5,24 +9,21 @@ import { standardProfiles } from "../../engine/generators/profiles.ts";
 import { requestId } from "../../engine/harness/run/run.ts";
 import type { SuiteOf } from "../../engine/harness/suite/suite.ts";
 import type { World } from "../../engine/simulator/world.ts";
-import { NameValidator, type ScenarioError } from "../members/name-checks.ts";
-import { raftConfigError } from "../members/raft-config.ts";
-import { quorumExemption, ROLE_NAMES } from "../members/raft-members.ts";
+import { quorumExemption } from "../members/raft-members.ts";
 import { raftScenario } from "./arbitrary.ts";
 import { RaftNarrator } from "./narrator.ts";
 import { raftRounds } from "./rounds.ts";
-import { memberIdsOf, type RaftOperation, type RaftScenario, RaftScenarioSchema, requestsOf } from "./scenario.ts";
+import { type RaftOperation, type RaftScenario, RaftScenarioSchema, requestsOf } from "./scenario.ts";
 import { simplerSystems } from "./simplify.ts";
 import { raftWorlds } from "./small-worlds/index.ts";
 import { blockingNonVoter, canElectLeader, disruptiveServer, type RaftSuiteTypes, raftSystem } from "./system.ts";
+import { findScenarioError } from "./validation.ts";
 
-/**
- * After the faults have been healed, the simulator polls the cluster until it has recovered. On one in this many polls,
- * the suite proposes an entry to test that the cluster makes progress.
- */
+/** The number of polls from one probe to the next. */
 const PROBE_POLLS = 5;
 
-const suite: SuiteOf<RaftSuiteTypes, RaftScenario> = {
+/** The suite without the further searches, one of which is built from it. */
+const timedSuite: SuiteOf<RaftSuiteTypes, RaftScenario> = {
   name: "raft",
   basedOn: "raft",
   summary: "Raft with pre-vote, joint consensus, learners, snapshots and linearizable reads",
@@ -42,32 +43,24 @@ const suite: SuiteOf<RaftSuiteTypes, RaftScenario> = {
   contradiction: findScenarioError,
   system: raftSystem,
   perform,
-  probe(world, poll) {
-    if (poll % PROBE_POLLS !== 0) return;
-    const leader = world.resolve("leader");
-    if (leader !== null) world.request(leader.id, `probe${poll}`, { kind: "propose", command: `probe${poll}` });
-  },
-  excuse(world) {
-    const quorum = quorumExemption(world.processes);
-    if (quorum !== null && !canElectLeader(world.processes)) return quorum;
-    const blocking = blockingNonVoter(world.processes);
-    if (blocking !== null) return `no member can be elected: ${blocking} refuses a needed vote, and may not campaign`;
-    const disruptive = disruptiveServer(world.processes);
-    return disruptive === null
-      ? null
-      : `a removed member deposes every leader: ${disruptive} does not know that it was removed`;
-  },
+  probe,
+  excuse: findExemption,
   narrator: () => new RaftNarrator(),
   simplify: simplerSystems,
 };
 
 /** Raft alone, with every fault of the simulator. */
 export const raftSuite: SuiteOf<RaftSuiteTypes, RaftScenario> = {
-  ...suite,
+  ...timedSuite,
   rounds: raftRounds,
-  smallWorlds: raftWorlds(suite),
+  smallWorlds: raftWorlds(timedSuite),
 };
 
+/**
+ * Sends the requests of an operation to its member.
+ *
+ * @param self the member that has reached the point for which the operation was waiting, or null
+ */
 function perform(world: World<RaftSuiteTypes>, operation: RaftOperation, index: number, self: string | null): void {
   const to = operation.to === "self" ? self : world.resolve(operation.to)?.id;
   if (to === undefined || to === null) {
@@ -78,27 +71,22 @@ function perform(world: World<RaftSuiteTypes>, operation: RaftOperation, index: 
 }
 
 /**
- * Why a scenario that fits the schema is impossible: it names a missing member, or its timeouts contradict each other.
+ * Proposes an entry after the heal, to test that the cluster makes progress. That entry would also commit those that a
+ * leader has forgotten, so a quiet run calls this function only once the earlier work is done.
  */
-function findScenarioError({ system, workload, faults, phases }: RaftScenario): ScenarioError | null {
-  const members = new NameValidator(memberIdsOf(system));
-  const names = new NameValidator([...memberIdsOf(system), ...ROLE_NAMES]);
-  const inConfig = raftConfigError(system.config);
-  if (inConfig !== null) return inConfig;
-  for (const [i, operation] of workload.entries()) {
-    const named: [string, string][] = [["to", operation.to]];
-    if (operation.kind === "transferLeadership") named.push(["target", operation.target]);
-    const found = names.unknownInOperation(operation, i, named);
-    if (found !== null) return found;
-    if (operation.kind !== "changeMembership") continue;
-    for (const [j, { member }] of operation.changes.entries()) {
-      const unknownMember = members.unknown(["workload", i, "changes", j, "member"], member);
-      if (unknownMember !== null) return unknownMember;
-    }
-  }
-  return (
-    names.unknownInFaults(faults) ??
-    members.unknownInList(["phases", "stayDown"], phases.stayDown) ??
-    members.unknownInList(["phases", "stayApart"], phases.stayApart)
-  );
+function probe(world: World<RaftSuiteTypes>, poll: number): void {
+  if (poll % PROBE_POLLS !== 0) return;
+  const leader = world.resolve("leader");
+  if (leader !== null) world.request(leader.id, `probe${poll}`, { kind: "propose", command: `probe${poll}` });
+}
+
+/** Returns the reason why even a correct Raft cannot converge in this state, or null if it must. */
+function findExemption({ processes }: World<RaftSuiteTypes>): string | null {
+  const lostQuorum = quorumExemption(processes);
+  if (lostQuorum !== null && !canElectLeader(processes)) return lostQuorum;
+  const blocking = blockingNonVoter(processes);
+  if (blocking !== null) return `no member can be elected: ${blocking} refuses a needed vote, and may not campaign`;
+  const removed = disruptiveServer(processes);
+  if (removed !== null) return `a removed member deposes every leader: ${removed} does not know that it was removed`;
+  return null;
 }

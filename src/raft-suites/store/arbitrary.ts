@@ -17,6 +17,7 @@ import { type Arbitrary, fc } from "../../engine/harness/suite/fast-check.ts";
 import type { Profile } from "../../engine/harness/suite/suite.ts";
 import { FAULT_KINDS, type Fault } from "../../engine/simulator/faults.ts";
 import { hashPair } from "../members/raft-members.ts";
+import { withQuietEnding } from "../shared/quiet-endings.ts";
 import { paced, type RaftSwarm, scenarioOnRaft, sometimesAt } from "../shared/raft-scenario.ts";
 import { EPISODE_KINDS, type EpisodeKind, storeEpisodeArbitrary } from "./episodes.ts";
 import { OPERATION_KINDS, type OperationKind, storeOperation } from "./operation-arbitrary.ts";
@@ -59,7 +60,7 @@ const MOMENTS = [
 
 /** Random scenarios for a store and its clients. */
 export function storeScenario(profile: Profile): Arbitrary<StoreScenario> {
-  return swarm(profile).chain((drawn) => scenarioIn(paced(drawn, LEASES_MS), profile));
+  return withQuietEnding(swarm(profile).chain((drawn) => scenarioIn(paced(drawn, LEASES_MS), profile)));
 }
 
 /** The same for other members than the models. `fit` changes each system before its workload and faults are drawn. */

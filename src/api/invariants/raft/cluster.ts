@@ -11,7 +11,8 @@ import type { CheckedStatus, RaftReader } from "./status.ts";
  * The callbacks of a monitor that observes Raft members. A process start is reported as a boot in a blank state,
  * followed by a step.
  */
-export interface MemberMonitor<T extends MachineTypes> extends Pick<Monitor<T>, "pending" | "exemptions"> {
+export interface MemberMonitor<T extends MachineTypes>
+  extends Pick<Monitor<T>, "pending" | "pendingBeforeProbes" | "exemptions"> {
   onBoot?(member: ObservedMember<T>): void;
   onChange?(member: ObservedMember<T>, before: MemberState): void;
   /** Called after `onChange`, and also if only other parts of the status may have changed. */

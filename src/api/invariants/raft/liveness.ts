@@ -33,7 +33,7 @@ export const leaderIsFollowed: MemberProperty = {
   monitor: (members, context) =>
     withLeader(members, context, (leader, others) => {
       const { term } = leader.reported!;
-      const other = others.find(({ reported }) => reported!.term !== term || reported!.role !== "follower");
+      const other = others.find((member) => !follows(member, leader));
       if (other === undefined) return null;
       return `${other.id} is a ${other.reported!.role} in term ${other.reported!.term}, but ${leader.id} leads term ${term}`;
     }),
@@ -52,24 +52,64 @@ export const logsConverge: MemberProperty = {
   kind: "eventually",
   source: membersConverge.source,
   monitor(members, context) {
-    let target: Target | undefined;
-    return withLeader(members, context, (leader, others) => {
-      const led = leader.reported!;
-      const sinceUs = target?.term === led.term ? target.sinceUs : context.now();
-      if (target === undefined || context.now() - sinceUs <= TARGET_MOVES_US) {
-        const lastIndex = lastIndexOf(led);
-        // Raft 5.4.2: a leader commits entries of earlier terms only together with one of its own.
-        const commitIndex = led.log.at(-1)?.term === led.term ? lastIndex : Math.min(led.commitIndex, lastIndex);
-        target = { term: led.term, sinceUs, lastIndex, commitIndex };
-      }
-      for (const { id, reported } of [leader, ...others]) {
-        const lack = lackOf(reported!, led, target);
-        if (lack !== null) return `${id} ${lack}; ${leader.id} leads term ${led.term}`;
-      }
-      return null;
-    });
+    const targetOf = followTarget(context);
+    const monitor = withLeader(members, context, (leader, others) =>
+      findLack(leader, [leader, ...others], targetOf(leader.reported!)),
+    );
+    return { ...monitor, pendingBeforeProbes: watchReplication(members, context) };
   },
 };
+
+/**
+ * Returns the part of `logsConverge` that needs no further request: a leader that all members follow copies its log to
+ * them, and commits the entries of its term. A correct library may need a request for the rest. It may hold no election
+ * while it is idle, and may tell followers the commit index only with the next entry.
+ */
+function watchReplication<T extends MachineTypes>(
+  members: readonly ObservedMember<T>[],
+  context: MonitorContext<T>,
+): () => string | null {
+  const targetOf = followTarget(context);
+  return () => {
+    const running = membershipOf(members).members.filter(isRunning);
+    const leader = running.find(({ reported }) => reported?.role === "leader");
+    if (leader === undefined || hasNoMajority(members)) return null;
+    const others = running.filter((member) => member !== leader);
+    if (!others.every((member) => follows(member, leader))) return null;
+    const target = targetOf(leader.reported!);
+    const lack = findLack(leader, others, { ...target, commitIndex: 0 }) ?? findLack(leader, [leader], target);
+    return lack && `${lack}, and no further request arrives`;
+  };
+}
+
+/** Returns a function that gives the present target for the status of the present leader. */
+function followTarget({ now }: Pick<MonitorContext<MachineTypes>, "now">): (leader: CheckedStatus) => Target {
+  let target: Target | undefined;
+  return (leader) => {
+    const { term, log } = leader;
+    const sinceUs = target?.term === term ? target.sinceUs : now();
+    if (target === undefined || now() - sinceUs <= TARGET_MOVES_US) {
+      const lastIndex = lastIndexOf(leader);
+      // Raft 5.4.2: a leader commits entries of earlier terms only together with one of its own.
+      const commitIndex = log.at(-1)?.term === term ? lastIndex : Math.min(leader.commitIndex, lastIndex);
+      target = { term, sinceUs, lastIndex, commitIndex };
+    }
+    return target;
+  };
+}
+
+/** Describes the first of some members that falls short of the target, or returns null if all have reached it. */
+function findLack<T extends MachineTypes>(
+  leader: ObservedMember<T>,
+  members: readonly ObservedMember<T>[],
+  target: Target,
+): string | null {
+  for (const { id, reported } of members) {
+    const lack = lackOf(reported!, leader.reported!, target);
+    if (lack !== null) return `${id} ${lack}; ${leader.id} leads term ${target.term}`;
+  }
+  return null;
+}
 
 /**
  * Describes how a member falls short of the target, or returns null if it has reached it. A member may keep stale
@@ -95,11 +135,6 @@ function withLeader<T extends MachineTypes>(
   pending: (leader: ObservedMember<T>, others: readonly ObservedMember<T>[]) => string | null,
 ): MemberMonitor<T> {
   let firstPollUs: Micros | undefined;
-  const isRunning = ({ process }: ObservedMember<T>) => takesPart(process) && !hasExited(process);
-  const hasNoMajority = () => {
-    const { voters } = membershipOf(members);
-    return voters.length > 0 && voters.filter(isRunning).length * 2 <= voters.length;
-  };
   return {
     pending() {
       firstPollUs ??= context.now();
@@ -108,7 +143,7 @@ function withLeader<T extends MachineTypes>(
           members[0]!.optionName,
           "the function has returned no status for any process: expected { term, role, … }",
         );
-      if (hasNoMajority()) return null;
+      if (hasNoMajority(members)) return null;
       const counted = membershipOf(members).members;
       const running = counted.filter(isRunning);
       const silent = running.find(({ reported }) => !reported);
@@ -123,6 +158,19 @@ function withLeader<T extends MachineTypes>(
         running.filter((member) => member !== leader),
       );
     },
-    exemptions: () => (hasNoMajority() ? [{ object: "the Raft cluster", reason: "no majority was left" }] : []),
+    exemptions: () => (hasNoMajority(members) ? [{ object: "the Raft cluster", reason: "no majority was left" }] : []),
   };
+}
+
+function follows<T extends MachineTypes>({ reported }: ObservedMember<T>, leader: ObservedMember<T>): boolean {
+  return reported?.role === "follower" && reported.term === leader.reported!.term;
+}
+
+function isRunning<T extends MachineTypes>({ process }: ObservedMember<T>): boolean {
+  return takesPart(process) && !hasExited(process);
+}
+
+function hasNoMajority<T extends MachineTypes>(members: readonly ObservedMember<T>[]): boolean {
+  const { voters } = membershipOf(members);
+  return voters.length > 0 && voters.filter(isRunning).length * 2 <= voters.length;
 }

@@ -45,7 +45,7 @@ function runGroup<T extends MachineTypes>(reader: RaftReader<T>, processes: read
   const cluster = new ObservedCluster(reader, processes);
   return {
     add(property, context) {
-      const { pending, exemptions } = cluster.watch(property, context);
+      const { pending, pendingBeforeProbes, exemptions } = cluster.watch(property, context);
       const hooks: Monitor<T> = {
         onBoot: (process) => cluster.boot(process),
         onStep: (process, before, after) => cluster.step(process, before !== after),
@@ -53,6 +53,7 @@ function runGroup<T extends MachineTypes>(reader: RaftReader<T>, processes: read
       return {
         ...(cluster.monitors.length === 1 && hooks),
         ...(pending && { pending }),
+        ...(pendingBeforeProbes && { pendingBeforeProbes }),
         ...(exemptions && { exemptions }),
       };
     },

@@ -330,7 +330,12 @@ describe("probes that could repair a stall", () => {
       const pending = () => (probedUs === null && now() < doneUs ? "the work is not done" : null);
       return { pending, pendingBeforeProbes: pending };
     });
-    const suite = toySuite([work], { probe: (world) => void (probedUs ??= world.now), excuse: () => excuse });
+    const suite = toySuite([work], {
+      probe(world) {
+        probedUs ??= world.now;
+      },
+      excuse: () => excuse,
+    });
     const { verdict } = runScenario(suite, toyScenario(parts));
     return [verdict.kind === "violated" ? verdict.violation.explanation : verdict.kind, probedUs];
   }

@@ -1,0 +1,30 @@
+import { NameValidator, type ScenarioError } from "../members/name-checks.ts";
+import { raftConfigError } from "../members/raft-config.ts";
+import { ROLE_NAMES } from "../members/raft-members.ts";
+import { memberIdsOf, type RaftScenario } from "./scenario.ts";
+
+/**
+ * Why a scenario that fits the schema is impossible: it names a missing member, or its timeouts contradict each other.
+ */
+export function findScenarioError({ system, workload, faults, phases }: RaftScenario): ScenarioError | null {
+  const members = new NameValidator(memberIdsOf(system));
+  const names = new NameValidator([...memberIdsOf(system), ...ROLE_NAMES]);
+  const inConfig = raftConfigError(system.config);
+  if (inConfig !== null) return inConfig;
+  for (const [i, operation] of workload.entries()) {
+    const named: [string, string][] = [["to", operation.to]];
+    if (operation.kind === "transferLeadership") named.push(["target", operation.target]);
+    const found = names.unknownInOperation(operation, i, named);
+    if (found !== null) return found;
+    if (operation.kind !== "changeMembership") continue;
+    for (const [j, { member }] of operation.changes.entries()) {
+      const unknownMember = members.unknown(["workload", i, "changes", j, "member"], member);
+      if (unknownMember !== null) return unknownMember;
+    }
+  }
+  return (
+    names.unknownInFaults(faults) ??
+    members.unknownInList(["phases", "stayDown"], phases.stayDown) ??
+    members.unknownInList(["phases", "stayApart"], phases.stayApart)
+  );
+}
