@@ -184,34 +184,39 @@ test("a correct Raft library has no false alarm", () => {
 });
 
 describe("the final writes of a library", () => {
-  /** Runs the example with an edit. The messages about its only write are lost. */
-  function verdictWith(find: string, replacement: string, isQuiet = true) {
-    const source = textOf("../../../examples/raft-library/raft.mjs");
+  const source = textOf("../../../examples/raft-library/raft.mjs");
+
+  const LOSS: object = { kind: "storm", atMs: 1490, durationMs: 50, loss: 1 };
+
+  /** Runs the example with an edit, and one write. By default, the messages about that write are lost. */
+  function verdictWith(find: string, replacement: string, { faults = [LOSS], isQuiet = true } = {}) {
     expect(source).toContain(find);
     const member = textOf("../../../examples/raft-library/member.mjs");
     const folder = folderWith({ "member.mjs": member, "raft.mjs": source.replace(find, replacement) });
     const suite = suiteOf({ program: join(folder, "member.mjs"), nodes: 3, library: true });
     const { quiet } = scenarioOf(suite, { profile: suite.profiles["quick"]!, seed: 1 }, 0).phases;
     const workload = ["n1", "n2", "n3"].map((to) => ({ kind: "request", atMs: 1500, to, n: 0 }));
-    const faults = [{ kind: "storm", atMs: 1490, durationMs: 50, loss: 1 }];
-    const phases = { chaosMs: 1600, settleMs: 4000, quiet: isQuiet && quiet };
+    const phases = { chaosMs: 3000, settleMs: 4000, quiet: isQuiet && quiet };
     const { verdict } = runScenario(suite, decode(suite.schema, { suite: "it", workload, faults, phases }, "it"));
     return JSON.stringify(verdict);
   }
 
   test("do not hide that lost entries are sent again only with the next one", () => {
-    const entries = "const entries = this.log.slice(prevIndex);";
-    const onlyNew = `const isNew = this["sent to " + peer] !== this.log.length;
-      this["sent to " + peer] = this.log.length;
+    const suffix = /const prevIndex = .*?slice\(prevIndex\);/s.exec(source)![0];
+    const onlyWithNewEntry = `const isNew = this[peer] !== this.log.length;
+      this[peer] = this.log.length;
+      const prevIndex = this.#matchIndex[peer];
+      const prevTerm = this.#termAt(prevIndex);
       const entries = isNew ? this.log.slice(prevIndex) : [];`;
-    expect(verdictWith(entries, onlyNew)).toMatch(/raft-logs-converge.*no further request arrives/);
-    expect(verdictWith(entries, onlyNew, false)).toMatch(HOLDS);
-    expect(verdictWith(entries, entries)).toMatch(HOLDS);
+    expect(verdictWith(suffix, onlyWithNewEntry)).toMatch(/raft-logs-converge.*no further request arrives/);
+    expect(verdictWith(suffix, onlyWithNewEntry, { isQuiet: false })).toMatch(HOLDS);
+    expect(verdictWith(suffix, suffix)).toMatch(HOLDS);
   });
 
-  test("still come if a correct library needs them", () => {
-    // Without an entry of its own, a leader cannot commit earlier ones.
-    expect(verdictWith("this.append(null);", "this.#replicate();")).toMatch(HOLDS);
+  test("still come if a correct library needs one to commit the entries of an earlier term", () => {
+    // The followers get the write, but hear no more of their leader, and elect another one.
+    const cutOff = { kind: "partition", atMs: 1501, durationMs: 1400, side: ["leader"] };
+    expect(verdictWith("this.append(null);", "this.#replicate();", { faults: [cutOff] })).toMatch(HOLDS);
   });
 });
 

@@ -15,6 +15,10 @@ function share(predicate: (scenario: (typeof scenarios)[number]) => boolean): nu
   return scenarios.filter(predicate).length / scenarios.length;
 }
 
+function isCut({ workload, phases }: Pick<(typeof scenarios)[number], "workload" | "phases">): boolean {
+  return workload.at(-1)?.atMs === phases.chaosMs - 1;
+}
+
 /** The values that an operation writes and no other operation may write. */
 function valuesOf(operation: StoreOperation): string[] {
   switch (operation.kind) {
@@ -52,7 +56,7 @@ describe("a generated scenario", () => {
 
   test("keeps within its profile, and lists its actions in the order of their times", () => {
     for (const { workload, faults, phases } of scenarios) {
-      expect(phases.chaosMs).toBeGreaterThanOrEqual(3000);
+      if (!isCut({ workload, phases })) expect(phases.chaosMs).toBeGreaterThanOrEqual(3000);
       expect(phases.chaosMs).toBeLessThanOrEqual(profile.chaosMsMax);
       for (const list of [workload, faults]) {
         const times = list.map(({ atMs }) => atMs);
@@ -73,12 +77,18 @@ describe("a generated scenario", () => {
   });
 
   test("fills all accounts at once, with a second attempt", () => {
-    for (const { workload } of scenarios) {
+    for (const { workload } of scenarios.filter((one) => !isCut(one))) {
       const filling = workload.filter((operation) => valuesOf(operation).includes("100"));
       const moves = workload.some(({ kind }) => kind === "transfer");
       expect(filling.length).toBe(moves ? 2 : 0);
       if (moves) expect(filling[0]).toMatchObject({ kind: "txn", client: "c1", success: { length: 3 } });
     }
+  });
+
+  test("is quiet, and may end right after an operation", () => {
+    expect(share(({ phases }) => phases.quiet === true)).toBe(1);
+    expect(share(isCut)).toBeGreaterThan(0.2);
+    expect(share(isCut)).toBeLessThan(0.4);
   });
 
   test("leaves a quorum of the members when some stay down or cut off", () => {
