@@ -18,6 +18,7 @@ const HOOKS = Object.keys({
   onSync: true,
   atEnd: true,
   pending: true,
+  pendingBeforeProbes: true,
 } satisfies Record<
   Exclude<
     keyof Monitor<ToyTypes>,
