@@ -129,7 +129,7 @@ describe("a scenario file", () => {
       "seeds: 7",
     ].join("\n");
     expect(complaints("fields.yaml", content)).toEqual([
-      "fields.yaml:3:31: phases.settle: unknown field (did you mean settleMs?): expected one of chaosMs, settleMs, stayDown",
+      "fields.yaml:3:31: phases.settle: unknown field (did you mean settleMs?): expected one of chaosMs, settleMs, stayDown, quiet",
       "fields.yaml:5:22: workload[0].at: unknown field (did you mean atMs?): expected one of kind, atMs, to",
       "fields.yaml:7:71: faults[0].on.every: unknown field: expected one of process, except, effect, detail, words, nth, edge",
       "fields.yaml:8:8: seeds: unknown field (did you mean seed?): expected one of suite, title, module, seed, schedule, network, disk, clock, faults, phases, tolerates, expect, system, workload",
