@@ -1,4 +1,5 @@
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
+import { bindingsFailForAReason } from "./bindings-fail-for-a-reason.ts";
 import { boundPodsPassedFilters } from "./bound-pods-passed-filters.ts";
 import { cacheIsWhatIsBound } from "./cache-is-what-is-bound.ts";
 import { decisionsAreTheNaiveOnes } from "./decisions-are-the-naive-ones.ts";
@@ -46,6 +47,7 @@ export const schedulerProperties: readonly ClusterProperty[] = [
   retriesBackOff,
   retriesAreOnTime,
   waitsEnd,
+  bindingsFailForAReason,
   noPodIsLost,
   helpfulEventsRequeue,
   waitingPodsFitNowhere,

@@ -1,6 +1,7 @@
 import type { ProcessId } from "../../models/kernel/index.ts";
 import type { ApiRequest } from "../../models/machinery/api.ts";
 import type { Binding, PersistentVolumeClaim, Pod, Uid } from "../../models/machinery/kinds/index.ts";
+import { isSuccess } from "../../models/machinery/status.ts";
 import type { SchedulerState } from "../../models/scheduler/types.ts";
 import { keyOfRequest } from "../cluster/calls.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
@@ -9,7 +10,7 @@ import { clusterLedgerOf, subMap } from "../cluster/ledger.ts";
 import { keyOf, uidOf } from "../cluster/objects.ts";
 import { decisionsOf } from "./decisions.ts";
 import { priorityOf } from "./feasible.ts";
-import { statusPatchIn } from "./status-patches.ts";
+import { type StatusPatch, statusPatchIn } from "./status-patches.ts";
 import { isMarkedAsVictim } from "./victims.ts";
 import { isBound, volumesToBind } from "./volumes.ts";
 
@@ -27,6 +28,8 @@ interface Permits {
   /** Whether the pod's last decision gave it a node. A binding that fails clears the nomination. */
   wasAssumed: boolean;
   isVictim: boolean;
+  /** The number of decisions that have chosen the pod as a victim, less the patches that have marked it as one. */
+  marksLeft: number;
   /**
    * Whether a pod with a higher priority was nominated to the same node, which allows the scheduler to clear this pod's
    * nomination.
@@ -47,7 +50,15 @@ export const requestsFollowDecisions: ClusterProperty = {
     const permitsOf = (scheduler: ProcessId, uid: Uid): Permits => {
       const own = subMap(permits, scheduler);
       if (!own.has(uid))
-        own.set(uid, { node: "", nominated: "", claims: [], wasAssumed: false, isVictim: false, isOutranked: false });
+        own.set(uid, {
+          node: "",
+          nominated: "",
+          claims: [],
+          wasAssumed: false,
+          isVictim: false,
+          marksLeft: 0,
+          isOutranked: false,
+        });
       return own.get(uid)!;
     };
     /**
@@ -74,23 +85,42 @@ export const requestsFollowDecisions: ClusterProperty = {
         claims,
         wasAssumed: node !== undefined,
       });
-      for (const victim of decision.victims) permitsOf(id, uidOf(victim.pod)).isVictim = true;
+      for (const victim of decision.victims) {
+        const own = permitsOf(id, uidOf(victim.pod));
+        own.isVictim = true;
+        own.marksLeft++;
+      }
       for (const other of nominated)
         if (priorityOf(other) < priorityOf(pod)) permitsOf(id, uidOf(other)).isOutranked = true;
     });
+    /** The victim of each patch that marks one, by scheduler and call, until the scheduler has its answer. */
+    const marks = new Map<string, Permits>();
     return ledger.with(
       decisions.with({
-        concerns: { changes: [], messages: ["apiCall"], notes: [] },
+        concerns: { changes: [], received: ["apiAnswer"], messages: ["apiCall"], notes: [] },
+        onStep({ id }, _before, _after, input) {
+          if (marks.size === 0 || input.kind !== "receive" || input.message.kind !== "apiAnswer") return;
+          const call = `${id} ${input.message.id}`;
+          const victim = marks.get(call);
+          marks.delete(call);
+          if (victim !== undefined && isSuccess(input.message.response)) victim.marksLeft--;
+        },
         onSend({ id, state }, _to, message) {
           if (state.kind !== "scheduler" || message.kind !== "apiCall" || message.request.resource !== "pods") return;
           const named = uids.get(`${id} ${keyOfRequest(message.request)}`) ?? "";
           const wrong = whatIsWrong(message.request, named, state, (uid) => permitsOf(id, uid), isMarked);
           if (wrong !== null) context.violate(`${id} ${wrong}`, { scheduler: id });
+          const patch = statusPatchIn(message.request);
+          if (patch !== null && marksVictim(patch)) marks.set(`${id} ${message.id}`, permitsOf(id, patch.uid || named));
         },
       }),
     );
   },
 };
+
+function marksVictim({ conditions }: StatusPatch): boolean {
+  return conditions.some(({ type }) => type === "DisruptionTarget");
+}
 
 /** @param named the UID to use if the request names none */
 function whatIsWrong(
@@ -110,11 +140,11 @@ function whatIsWrong(
   const patch = statusPatchIn(request);
   if (patch === null) return null;
   const uid = patch.uid || named;
-  const { nominated, wasAssumed, isVictim, isOutranked } = permitsOf(uid);
+  const { nominated, wasAssumed, isVictim, marksLeft, isOutranked } = permitsOf(uid);
   if (patch.nominated && patch.nominated !== nominated)
     return `nominates ${key} to ${patch.nominated} without such a decision`;
-  if (!isVictim && patch.conditions.some(({ type }) => type === "DisruptionTarget"))
-    return `marks ${key}, which it has not chosen as a victim`;
+  if (marksVictim(patch) && marksLeft <= 0)
+    return `marks ${key}${isVictim ? " again instead of deleting it" : ", which it has not chosen as a victim"}`;
   // After an attempt of the pod itself, `scheduler/statuses-say-why` judges the patch.
   const isOwn = wasAssumed || state.lastDecision?.pod.id === uid;
   if (patch.nominated === null || isOwn || isOutranked) return null;

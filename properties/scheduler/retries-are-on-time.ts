@@ -48,7 +48,8 @@ export const retriesAreOnTime: ClusterProperty = {
     return waits.with({
       concerns: { changes: ["scheduling", "election"], messages: [], notes: [] },
       onStep({ id }, before, after, input) {
-        if (after.kind !== "scheduler" || after.phase !== "leading" || after.runsSince === 0) return;
+        if (after.kind !== "scheduler" || after.phase !== "leading") return;
+        if (!after.api.informers.every(({ synced }) => synced)) return;
         const old = before as SchedulerState;
         if (old.attempt !== after.attempt) {
           const needless = needlessRetry(atAttempt.get(id), old, after);

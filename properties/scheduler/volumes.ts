@@ -99,7 +99,7 @@ function fits(volume: PersistentVolume, claim: PersistentVolumeClaim): boolean {
   return (claim.spec.accessModes ?? []).every((mode) => spec.accessModes?.includes(mode));
 }
 
-function isUsable({ spec }: PersistentVolume, node: Node): boolean {
+export function isUsable({ spec }: PersistentVolume, node: Node): boolean {
   const terms = spec.nodeAffinity?.required?.nodeSelectorTerms;
   return terms === undefined || terms.some((term) => matchesNode(term, node));
 }

@@ -68,7 +68,7 @@ class WaitLedger {
   }
 }
 
-function isBinding({ bindings, waiting }: SchedulerState, uid: Uid): boolean {
+export function isBinding({ bindings, waiting }: SchedulerState, uid: Uid): boolean {
   return mapHas(bindings, uid) || mapHas(waiting, uid);
 }
 

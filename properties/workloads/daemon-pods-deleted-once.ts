@@ -6,7 +6,7 @@ import { isDeleting, uidOf } from "../cluster/objects.ts";
 import { eachSession } from "../controllers/leaders.ts";
 import { answerOf } from "../controllers/sync.ts";
 import { deletedBy } from "./apps/workload-syncs.ts";
-import { EXPECTATIONS_US } from "./known-pods.ts";
+import { expectsUntil } from "./known-pods.ts";
 
 /**
  * Checks that a DaemonSet's controller deletes each pod only once. A controller that deletes a pod again waits for a
@@ -23,11 +23,11 @@ export const daemonPodsDeletedOnce: ClusterProperty = {
   source:
     "kubernetes#78974: deleting terminating pods again; pkg/controller/daemon/daemon_controller.go, podsShouldBeOnNode",
   monitor: eachSession((session) => {
-    const deletedAt = new Map<Uid, Micros>();
+    const deletions = new Map<Uid, { readonly atUs: Micros; readonly expectedUntil: Micros }>();
     session.listen("daemonset", {
-      answered(_sync, exchange) {
+      answered(sync, exchange) {
         const pod = deletedBy(exchange.request, "pods") && answerOf(exchange);
-        if (pod) deletedAt.set(uidOf(pod), session.nowUs);
+        if (pod) deletions.set(uidOf(pod), { atUs: session.nowUs, expectedUntil: expectsUntil(sync) });
       },
     });
     session.checkRequests(
@@ -36,8 +36,9 @@ export const daemonPodsDeletedOnce: ClusterProperty = {
         // A sync sends its deletions after its creations, so the cache may have changed since it chose the pods.
         const pod = deletedBy(request, "pods") && moments[0]!.view.get("pods", keyOfRequest(request));
         if (!pod || !isDeleting(pod)) return null;
-        const agoUs = session.nowUs - (deletedAt.get(uidOf(pod)) ?? -Infinity);
-        if (agoUs > EXPECTATIONS_US) return null;
+        const deletion = deletions.get(uidOf(pod));
+        if (deletion === undefined || session.nowUs >= deletion.expectedUntil) return null;
+        const agoUs = session.nowUs - deletion.atUs;
         return `deletes pod ${pod.metadata.name} again, though it was told ${Math.round(agoUs / 1_000)} ms ago that the pod is being deleted`;
       },
       session.lateReporter(),

@@ -10,7 +10,13 @@ import { createdBy, membersIn } from "./apps/workload-syncs.ts";
  * The time for which a controller certainly keeps its expectations. It drops them after 5 min (controller_utils.go,
  * ExpectationsTimeout).
  */
-export const EXPECTATIONS_US: Micros = 4 * 60_000_000;
+const EXPECTATIONS_US: Micros = 4 * 60_000_000;
+
+/** Returns the time until which a controller certainly keeps the expectations that a sync sets. */
+export function expectsUntil({ leader, controller, moments }: Sync): Micros {
+  const timeoutUs = leader.setting(controller, "expectationsTimeoutUs", EXPECTATIONS_US);
+  return moments[0]!.now + Math.min(timeoutUs, EXPECTATIONS_US);
+}
 
 /**
  * Checks each request of a controller to create a pod. The check gets the owner's other active pods that the sync must
@@ -23,12 +29,13 @@ export function checkCreations<O extends Owner>(
   check: (sync: Sync<O>, known: readonly Pod[], pod: Pod) => string | null,
 ): void {
   const violate = session.lateReporter();
-  const unseenSince = new Map<Uid, Micros>();
-  session.onSeen("pods", (_key, _before, after) => after && unseenSince.delete(uidOf(after)));
+  /** The pods that the cache has not shown yet, with the end of their expectations. */
+  const expectedUntil = new Map<Uid, Micros>();
+  session.onSeen("pods", (_key, _before, after) => after && expectedUntil.delete(uidOf(after)));
   session.listen<O>(controller, {
-    answered(_sync, exchange) {
+    answered(sync, exchange) {
       const pod = createdBy(exchange.request, "pods") && answerOf(exchange);
-      if (pod && !session.view.get("pods", keyOf(pod))) unseenSince.set(uidOf(pod), exchange.now);
+      if (pod && !session.view.get("pods", keyOf(pod))) expectedUntil.set(uidOf(pod), expectsUntil(sync));
     },
     requested(sync, { request, view, now }) {
       const pod = createdBy<Pod>(request, "pods");
@@ -39,7 +46,7 @@ export function checkCreations<O extends Owner>(
       const counted = new Set([...membersIn(sync, "pods"), ...answers].map(uidOf));
       const cached = view.membersOf<Pod>("pods", owner).filter((one) => counted.has(uidOf(one)));
       const stored = session.ledger.podsOf(uidOf(owner)).map(({ object }) => object);
-      const unseen = stored.filter((one) => now - (unseenSince.get(uidOf(one)) ?? -Infinity) <= EXPECTATIONS_US);
+      const unseen = stored.filter((one) => now < (expectedUntil.get(uidOf(one)) ?? -Infinity));
       const open = sent.slice(0, -1).filter((one) => !exchanges.includes(one));
       const requested = open.flatMap((one) => createdBy<Pod>(one.request, "pods") ?? []);
       const why = check(sync, [...cached, ...unseen, ...requested].filter(isActive), pod);

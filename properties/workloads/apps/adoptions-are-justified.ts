@@ -74,6 +74,9 @@ function checkRequest(sync: Sync<Owner>, request: ApiRequest, { view }: Moment):
   const controller = controllerOf(object);
   if (isRelease) {
     if (controller?.uid !== uidOf(owner)) return `${does}, which it does not control`;
+    // stateful_set.go, adoptOrphanRevisions
+    if (owner.kind === "StatefulSet" && request.resource === REVISIONS)
+      return `${does}, but it must keep its revisions`;
     return isSelected ? `${does}, which its selector matches` : null;
   }
   if (controller !== undefined) return `${does}, which belongs to ${controller.kind} ${controller.name}`;

@@ -2,7 +2,7 @@ import type { KubeObject } from "../../../models/machinery/kinds/index.ts";
 import { isNamespaceTerminating, isSuccess, objectOf } from "../../../models/machinery/status.ts";
 import { controllerOf, isDeleting, keyOf, uidOf } from "../../cluster/objects.ts";
 import type { LeaderSession } from "../../controllers/leader-session.ts";
-import type { Exchange, Sync } from "../../controllers/sync.ts";
+import { type Exchange, resourceOf, type Sync } from "../../controllers/sync.ts";
 import { changesPods } from "./daemonsets.ts";
 
 /**
@@ -37,11 +37,14 @@ export class AwaitedPods {
 
 /**
  * Whether a sync may have set expectations after its owner had left the cache. The deletion event clears earlier ones
- * (replica_set.go, deleteRS). A ReplicaSet's sync sets them once, before its first change of a pod.
+ * (replica_set.go, deleteRS). A ReplicaSet's sync sets them once, before its first change of a pod. A DaemonSet's sync
+ * may set them again for its rolling update, and its requests do not show where that begins (daemon_controller.go,
+ * syncNodes).
  */
-function mayExpectForSuccessor({ owner, key, sent }: Sync): boolean {
-  if (owner.kind !== "ReplicaSet") return true;
-  const cached = sent.find(({ request }) => changesPods(request))!.view.get("replicasets", key);
+function mayExpectForSuccessor({ owner, controller, key, sent }: Sync): boolean {
+  if (owner.kind !== "ReplicaSet" && owner.kind !== "DaemonSet") return true;
+  const changes = sent.filter(({ request }) => changesPods(request));
+  const cached = changes.at(owner.kind === "ReplicaSet" ? 0 : -1)!.view.get(resourceOf(controller), key);
   return cached === undefined || uidOf(cached) !== uidOf(owner);
 }
 

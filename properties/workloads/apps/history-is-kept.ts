@@ -163,14 +163,14 @@ function isTied(sync: Sync<Versioned>, update: ControllerRevision): boolean {
 
 function ofRevisions(sync: Sync<Versioned>, request: ApiRequest, { view }: Moment): string | null {
   if (request.resource !== REVISIONS) return needlessRelabelling(sync, request);
-  const { owner } = sync;
   const revisions = revisionsIn(sync);
-  const isOfTemplate = (revision: ControllerRevision) => same(templateIn(revision), owner.spec.template);
   const name = deletedBy(request, REVISIONS);
   if (claimsRevisions(sync)) {
-    if (name === null) return null;
     // Such a sync may read its revisions again after the adoptions.
-    const reasons = sync.moments.map((read) => whyKept(sync, membersIn(sync, REVISIONS, read.view), name, view));
+    const reasons = sync.moments.map((read) => {
+      const members = membersIn<ControllerRevision>(sync, REVISIONS, read.view);
+      return name === null ? wrongRevision(sync.owner, members, request) : whyKept(sync, members, name, view);
+    });
     return reasons.includes(null) ? null : reasons[0]!;
   }
   if (name !== null) {
@@ -178,6 +178,12 @@ function ofRevisions(sync: Sync<Versioned>, request: ApiRequest, { view }: Momen
     if (name === update?.metadata.name && !isTied(sync, update)) return `deletes ${name}, the revision of its template`;
     return whyKept(sync, revisions, name, view);
   }
+  return wrongRevision(sync.owner, revisions, request);
+}
+
+/** Describes what is wrong with a revision that a request writes for an owner with these revisions, or returns null. */
+function wrongRevision(owner: Versioned, revisions: readonly ControllerRevision[], request: ApiRequest): string | null {
+  const isOfTemplate = (revision: ControllerRevision) => same(templateIn(revision), owner.spec.template);
   const written =
     createdBy<ControllerRevision>(request, REVISIONS) ?? updatedBy<ControllerRevision>(request, REVISIONS);
   if (written === null) return null;

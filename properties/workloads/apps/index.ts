@@ -1,6 +1,7 @@
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { adoptionsAreJustified } from "./adoptions-are-justified.ts";
 import { autoscalersFollowTheirMetrics } from "./autoscalers-follow-their-metrics.ts";
+import { autoscalersSyncPeriodically } from "./autoscalers-sync-periodically.ts";
 import { collisionsAreCounted } from "./collisions-are-counted.ts";
 import { daemonSetChangesAreJustified } from "./daemonset-changes-are-justified.ts";
 import { deploymentChangesAreJustified } from "./deployment-changes-are-justified.ts";
@@ -37,6 +38,7 @@ export const appsProperties: readonly ClusterProperty[] = [
   statusesMatchTheView,
   failedSyncsWriteTheirStatus,
   autoscalersFollowTheirMetrics,
+  autoscalersSyncPeriodically,
   idleReplicaSetsAreDone,
   idleDeploymentsAreDone,
   idleStatefulSetsAreDone,

@@ -163,7 +163,7 @@ function missingClaim({ owner: set, moments, exchanges }: Sync<StatefulSet>, pod
 }
 
 /**
- * An update of a claim changes only its references to the set and the pod. It keeps all others, including those to an
+ * An update of a claim changes its references to the set or the pod. It keeps all others, including those to an
  * earlier set or pod of the same name, and adds no second controller (isClaimOwnerUpToDate).
  */
 function ofNewOwners(sync: Sync<StatefulSet>, { metadata }: KubeObject, { view }: Moment): string | null {
@@ -171,6 +171,8 @@ function ofNewOwners(sync: Sync<StatefulSet>, { metadata }: KubeObject, { view }
   const seen = view.named(CLAIMS, namespace, name);
   if (seen === undefined) return null;
   const before = seen.metadata.ownerReferences ?? [];
+  if (seen.metadata.resourceVersion === metadata.resourceVersion && same(before, after))
+    return `updates claim ${name} without changing its owners`;
   const own = [sync.owner, ...podsIn(sync).values()].map(uidOf);
   const lost = before.find((one) => !own.includes(one.uid) && !after.some((other) => same(one, other)));
   if (lost !== undefined) return `takes claim ${name} from its owner ${lost.kind} ${lost.name}`;

@@ -2,10 +2,10 @@ import type { ApiRequest, ResourceName } from "../../../models/machinery/api.ts"
 import type { DaemonSet, KubeObject, Pod } from "../../../models/machinery/kinds/index.ts";
 import { isSuccess, objectOf } from "../../../models/machinery/status.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
-import { controllerOf, uidOf } from "../../cluster/objects.ts";
+import { controllerOf, joinKey, uidOf } from "../../cluster/objects.ts";
 import { leadersOf } from "../../controllers/leaders.ts";
-import { type Exchange, resourceOf, type Sync } from "../../controllers/sync.ts";
-import { EXPECTATIONS_US } from "../known-pods.ts";
+import { answerOf, type Exchange, resourceOf, type Sync } from "../../controllers/sync.ts";
+import { expectsUntil } from "../known-pods.ts";
 import { createdBy, deletedBy, reportSync, updatedBy } from "./workload-syncs.ts";
 
 const CONTROLLERS = ["replicaset", "statefulset", "daemonset", "job"];
@@ -25,11 +25,18 @@ export const syncsSeeOwnWrites: ClusterProperty = {
     for (const controller of CONTROLLERS) {
       /** The latest sync of each workload, by leader and UID. */
       const latest = new Map<string, Sync>();
-      let hasOrphans = false;
+      /**
+       * The keys of the Jobs whose orphaned pods were patched. The real controller forgets a Job's writes when it
+       * patches an orphan of a predecessor with the same name (ensureWrittenRecord).
+       */
+      const withOrphans = new Set<string>();
+      const answered = (sync: Sync, exchange: Exchange) => {
+        const pod = sync.owner === undefined ? answerOf(exchange) : null;
+        const owner = pod && controllerOf(pod);
+        if (owner) withOrphans.add(joinKey(pod.metadata.namespace, owner.name));
+      };
       const requested = (sync: Sync, { request }: Exchange) => {
-        // The real controller forgets a Job's writes when it patches an orphan of its predecessor (ensureWrittenRecord).
-        hasOrphans ||= sync.owner === undefined;
-        if (hasOrphans) return;
+        if (sync.owner === undefined || withOrphans.has(sync.key)) return;
         const key = `${sync.leader.identity} ${uidOf(sync.owner)}`;
         const before = latest.get(key);
         latest.set(key, sync);
@@ -37,7 +44,7 @@ export const syncsSeeOwnWrites: ClusterProperty = {
         const why = unseenWrite(before, sync, resourceOf(controller)) ?? unseenDeletion(before, sync, request);
         if (why !== null) reportSync(context, sync, why);
       };
-      leadersOf(context).listen(controller, { requested });
+      leadersOf(context).listen(controller, { requested, answered });
     }
     return leadersOf(context).with();
   },
@@ -74,9 +81,8 @@ function unseenWrite(before: Sync, { moments }: Sync, own: ResourceName): string
  */
 function unseenDeletion(before: Sync, { owner, leader }: Sync, request: ApiRequest): string | null {
   const name = owner.kind !== "StatefulSet" && owner.kind !== "Job" ? deletedBy(request, "pods") : null;
-  const { view, now } = before.moments[0]!;
-  const timeoutUs = leader.setting(before.controller, "expectationsTimeoutUs", EXPECTATIONS_US);
-  if (name === null || leader.nowUs - now >= Math.min(timeoutUs, EXPECTATIONS_US)) return null;
+  const { view } = before;
+  if (name === null || leader.nowUs >= expectsUntil(before)) return null;
   // The deletion of the owner clears its expectations, even during a sync.
   const cached = leader.view.get(resourceOf(before.controller), before.key);
   if (cached?.metadata.uid !== uidOf(owner) || view.objects("pods") !== leader.view.objects("pods")) return null;

@@ -4,6 +4,7 @@ import { describeMismatch } from "../../../src/engine/checkers/mismatch.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { controllerOf, isDeleting, isReady, isTrue, joinKey, keyOf, uidOf } from "../../cluster/objects.ts";
 import type { Owner } from "../../cluster/view.ts";
+import type { LeaderSession } from "../../controllers/leader-session.ts";
 import { leadersOf } from "../../controllers/leaders.ts";
 import { failsWith, type Sync } from "../../controllers/sync.ts";
 import { unclaimed } from "../apps/idle.ts";
@@ -43,6 +44,7 @@ export const jobsActInTime: ClusterProperty = {
           leftBehind.add(`${leader.identity} ${uidOf(pod)}`);
       }),
     );
+    leadersOf(context).watch(context, checkNewJobs);
     watchExpectedActions(context, "job", ["jobs", "pods"], function* (poll) {
       for (const job of poll.view.all<Job>("jobs")) {
         if (finalConditionOf(job) !== undefined || isDeleting(job) || isManagedElsewhere(job)) continue;
@@ -65,6 +67,31 @@ export const jobsActInTime: ClusterProperty = {
     return leadersOf(context).with();
   },
 };
+
+/**
+ * Checks that the first sync of a new Job does not wait for the period in which other changes are batched
+ * (job_controller.go, addJob). That sync writes the start time, so it makes a request.
+ */
+function checkNewJobs(leader: LeaderSession): void {
+  if (leader.controller("job") === undefined) return;
+  const violate = leader.reporter();
+  const added = new Set<string>();
+  leader.onSeen("jobs", (key, before) => before === undefined && added.add(key));
+  leader.listen("job", { requested: ({ key }) => added.delete(key) });
+  leader.afterStep(() => {
+    if (added.size === 0) return;
+    const status = leader.controller("job")!;
+    if (!status.hasStarted) return;
+    for (const key of added) {
+      const job = leader.view.get<Job>("jobs", key);
+      if (job === undefined || status.isBusy(key) || status.dueAt(key) === null) continue;
+      const isNew = Object.keys(job.status ?? {}).length === 0;
+      if (isNew && job.spec.suspend !== true && !isDeleting(job) && !isManagedElsewhere(job))
+        violate(`delays the first sync of the new Job ${key}`);
+    }
+    added.clear();
+  });
+}
 
 /**
  * Whether no running Job tracks a pod any more: the pod has no controller, or its Job has finished or is gone

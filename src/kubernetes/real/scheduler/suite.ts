@@ -10,7 +10,7 @@ import { realScheduler } from "./machine.ts";
 const UNFIT = [
   ...["cache-is-what-is-bound", "snapshots-are-fresh", "victims-go-first", "statuses-say-why"],
   ...["nominations-follow-statuses", "queue-is-in-order", "retries-back-off", "retries-are-on-time", "waits-end"],
-  ...["no-pod-is-lost", "helpful-events-requeue"],
+  ...["no-pod-is-lost", "helpful-events-requeue", "bindings-fail-for-a-reason"],
   ...[
     ...["bind-failed", "bind-unknown", "event-came-in-flight", "event-came-just-in-time", "event-was-no-hint"],
     ...["backed-off", "leftover-flushed", "node-gone-with-pods", "volumes-bound-late"],

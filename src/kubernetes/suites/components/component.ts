@@ -41,6 +41,8 @@ export interface Component {
     scenario: ClusterScenario,
     whole: (scenario: ClusterScenario) => System<ClusterTypes>,
   ): System<ClusterTypes>;
+  /** Takes the place of this component in a scenario without operations and faults. */
+  readonly undisturbed?: Omit<Component, "inputs">;
   /** Whether its scenarios may have faults. */
   readonly takesFaults?: true;
   /** Returns the first part of a scenario that its own system cannot have, or null. */
@@ -53,6 +55,8 @@ export interface Inputs {
   readonly objects: readonly ManifestSpec[];
   readonly workload?: readonly ClusterOperation[];
   readonly faults?: readonly Fault[];
+  /** The length of the run, if it must exceed the component's least one. */
+  readonly durationMs?: number;
   /** Further fields of the scenario's `system`. */
   readonly system?: object;
   /** Further fields of the scenario's `system.config`. */

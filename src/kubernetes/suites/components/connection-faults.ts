@@ -1,4 +1,4 @@
-/** The faults of the connection between a workload controller and the API server in a component run. */
+/** The faults of the connection between a workload controller or the scheduler and the API server in a component run. */
 import { type Arbitrary, fc } from "../../../engine/harness/suite/fast-check.ts";
 import type { Fault } from "../../../engine/simulator/faults.ts";
 import type { ScenarioError } from "../../../raft-suites/members/name-checks.ts";
@@ -10,8 +10,11 @@ import { type Component, few, type Inputs } from "./component.ts";
 const MANAGER = "controller-manager-1";
 const API = "api-1";
 
-export const TO_API = { from: MANAGER, to: API } as const;
-const FROM_API = { from: API, to: MANAGER } as const;
+const toApi = (client: string) => ({ from: client, to: API });
+const fromApi = (client: string) => ({ from: API, to: client });
+
+export const TO_API = toApi(MANAGER);
+export const FROM_API = fromApi(MANAGER);
 
 /** The longest duration of a fault with a trigger. Such a fault may begin after the last change. */
 const TRIGGERED_MS_MAX = 100;
@@ -20,65 +23,68 @@ const TRIGGERED_MS_MAX = 100;
 type Disturbance = Required<Pick<Inputs, "faults">> & Pick<Inputs, "config">;
 
 /** With these settings, a ping reveals that a watch has missed events, and the informer must list again. */
-const EXPIRING_WATCHES = {
+export const EXPIRING_WATCHES = {
   client: { pingAfterMs: 400, backoffMs: 10 },
   apiServer: { ringEventsMin: 1, ringEventsMax: 1 },
 };
 
 /** Generates a delay of the events of one or two resources, which begins before the first sync or the first change. */
-function laggingWatches(resources: readonly string[]): Arbitrary<Disturbance> {
+function laggingWatches(client: string, resources: readonly string[]): Arbitrary<Disturbance> {
   return fc
     .tuple(few(fc.constantFrom(...resources)), fc.constantFrom(0, 0, 290), fc.constantFrom(500, 1000))
     .map(([lagging, atMs, durationMs]) => {
       const messages = lagging.map((resource) => `apiWatchEvents ${resource}`);
-      return { faults: [{ kind: "clog", atMs, durationMs, ...FROM_API, messages }] };
+      return { faults: [{ kind: "clog", atMs, durationMs, ...fromApi(client), messages }] };
     });
 }
 
 /** Generates a failure of one of the first writes. It is refused, or it times out before or after it has taken effect. */
-const failingWrite: Arbitrary<Disturbance> = fc
-  .tuple(
-    fc.constantFrom(1, 1, 2, 2, 3, 3, 4, 5),
-    fc.constantFrom(
-      { kind: "refuse", durationMs: 0, ...TO_API } as const,
-      { kind: "refuse", durationMs: 20, ...TO_API } as const,
-      { kind: "clog", durationMs: 80, ...TO_API, messages: [API_WRITE] } as const,
-      { kind: "clog", durationMs: 80, ...FROM_API, messages: ["apiAnswer"] } as const,
-    ),
-  )
-  .map(([nth, fault]) => ({
-    faults: [{ ...fault, atMs: 0, on: { process: MANAGER, effect: "send", detail: API_WRITE, nth, edge: "before" } }],
-    config: { client: { requestTimeoutMs: 50 } },
-  }));
+function failingWrite(client: string): Arbitrary<Disturbance> {
+  return fc
+    .tuple(
+      fc.constantFrom(1, 1, 2, 2, 3, 3, 4, 5),
+      fc.constantFrom(
+        { kind: "refuse", durationMs: 0, ...toApi(client) } as const,
+        { kind: "refuse", durationMs: 20, ...toApi(client) } as const,
+        { kind: "clog", durationMs: 80, ...toApi(client), messages: [API_WRITE] } as const,
+        { kind: "clog", durationMs: 80, ...fromApi(client), messages: ["apiAnswer"] } as const,
+      ),
+    )
+    .map(([nth, fault]) => ({
+      faults: [{ ...fault, atMs: 0, on: { process: client, effect: "send", detail: API_WRITE, nth, edge: "before" } }],
+      config: { client: { requestTimeoutMs: 50 } },
+    }));
+}
 
 /**
  * Returns a component in two fifths of whose runs a watch lags or expires, or a write fails.
  *
- * @param resources the resources that the controller watches. One that is listed twice lags more often.
+ * @param resources the resources that the component watches. One that is listed twice lags more often.
+ * @param client the process of the component
  */
-export function withConnectionFaults(resources: readonly string[], component: Component): Component {
-  const lag = laggingWatches(resources);
+export function withConnectionFaults(resources: readonly string[], component: Component, client = MANAGER): Component {
+  const lag = laggingWatches(client, resources);
   const disturbance = fc.oneof(
     { weight: 12, arbitrary: fc.constant(null) },
     { weight: 3, arbitrary: lag },
     { weight: 2, arbitrary: lag.map((one) => ({ ...one, config: EXPIRING_WATCHES })) },
-    { weight: 3, arbitrary: failingWrite },
+    { weight: 3, arbitrary: failingWrite(client) },
   );
   const inputs = fc
     .tuple(component.inputs, disturbance)
     .map(([own, more]) => (more === null ? own : { ...own, ...more, faults: [...(own.faults ?? []), ...more.faults] }));
-  return { ...component, inputs, takesFaults: true, scenarioError };
+  return { ...component, inputs, takesFaults: true, scenarioError: (scenario) => faultError(client, scenario) };
 }
 
 /** Returns an error for a fault that is not one of the connection, or that may end too late for the checks. */
-function scenarioError({ faults }: ClusterScenario): ScenarioError | null {
-  const message = `Not valid with this \`component\`: its only faults are \`clog\` between ${MANAGER} and ${API}, and \`refuse\` from the first to the second. They must end by ${LAST_CHANGE_MS} ms, and last at most ${TRIGGERED_MS_MAX} ms if they have \`on\``;
-  return faults.every(isAllowed) ? null : { path: ["faults"], message };
+function faultError(client: string, { faults }: ClusterScenario): ScenarioError | null {
+  const message = `Not valid with this \`component\`: its only faults are \`clog\` between ${client} and ${API}, and \`refuse\` from the first to the second. They must end by ${LAST_CHANGE_MS} ms, and last at most ${TRIGGERED_MS_MAX} ms if they have \`on\``;
+  return faults.every((fault) => isAllowed(client, fault)) ? null : { path: ["faults"], message };
 }
 
-function isAllowed(fault: Fault): boolean {
+function isAllowed(client: string, fault: Fault): boolean {
   if (fault.kind !== "clog" && fault.kind !== "refuse") return false;
-  const links = fault.kind === "clog" ? [TO_API, FROM_API] : [TO_API];
+  const links = fault.kind === "clog" ? [toApi(client), fromApi(client)] : [toApi(client)];
   return (
     links.some(({ from, to }) => fault.from === from && fault.to === to) &&
     fault.atMs + fault.durationMs <= LAST_CHANGE_MS &&

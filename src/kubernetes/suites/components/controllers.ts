@@ -1,12 +1,11 @@
-/** Small inputs for the decisions of controllers: the order of scale-down, and the arithmetic of autoscalers and quotas. */
+/** Small inputs for the decisions of controllers: the order of scale-down, and the arithmetic of quotas. */
 import type { Pod } from "../../../../models/machinery/kinds/index.ts";
-import { isPodActive, isPodReady } from "../../../../models/machinery/pods.ts";
-import { merged, weighted } from "../../../engine/generators/arbitrary.ts";
+import { isPodActive } from "../../../../models/machinery/pods.ts";
+import { merged } from "../../../engine/generators/arbitrary.ts";
 import { fc } from "../../../engine/harness/suite/fast-check.ts";
 import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
 import { objectRef } from "../shared/episode.ts";
 import { namespaced, quotaScope, someAmounts } from "../shared/features/admission/policies.ts";
-import { autoscalerSpec } from "../shared/features/apps/autoscalers.ts";
 import { barePod } from "../shared/features/lifecycle/actions.ts";
 import { overlay } from "../shared/overlay.ts";
 import { anyOf, applying, changing, deleting, patching } from "./changes.ts";
@@ -97,81 +96,6 @@ export const REPLICASET: Component = withConnectionFaults(["pods", "pods", "repl
     "pods",
   ),
 });
-
-/**
- * Generates the usage of each ready pod in millicores of CPU and MiB of memory, in steps that are small enough to meet
- * an autoscaler's tolerance. A pod requests 150m and 96Mi.
- */
-const usage = fc.tuple(
-  fc.oneof(fc.integer({ min: 1, max: 180 }), fc.integer({ min: 60, max: 160 }), fc.integer({ min: 100, max: 600 })),
-  fc.integer({ min: 1, max: 200 }),
-);
-
-/** Generates the part of a pod that changes its requests, or hides it from an autoscaler. */
-const measured = weighted<object>(
-  [50, {}],
-  [8, { status: { startTime: ago(5) } }],
-  [3, { spec: { containers: [{ name: "main", resources: { requests: { cpu: "300m", memory: "200Mi" } } }] } }],
-  [2, { spec: { resources: { requests: { cpu: "400m", memory: "256Mi" } } } }],
-  [2, { spec: { initContainers: [{ name: "setup", image: "app:v1" }] } }],
-  [1, { spec: { containers: [{ name: "main", resources: null }] } }],
-  [1, { status: { conditions: null } }],
-  [1, { metadata: { labels: { app: "other" } } }],
-  [1, { metadata: { namespace: "other" } }],
-);
-
-/** The status that an earlier sync of an autoscaler has left. */
-const EARLIER_STATUS = {
-  currentReplicas: 2,
-  desiredReplicas: 3,
-  lastScaleTime: ago(60),
-  currentMetrics: [{ type: "Resource", resource: { name: "cpu", current: { averageValue: "1" } } }],
-  conditions: [{ type: "ScalingLimited", status: "True", reason: "TooManyReplicas", lastTransitionTime: ago(60) }],
-};
-
-/**
- * An autoscaler whose pods may be starting, unready, terminating or without metrics. Its target may be missing, or have
- * more or fewer replicas than pods, as it has during a rollout.
- */
-export const AUTOSCALER: Component = {
-  subject: ofKind("HorizontalPodAutoscaler"),
-  properties: ofApps("autoscalers-follow-their-metrics"),
-  settings: { syncUs: 30_000, downscaleStabilizationUs: 0 },
-  durationMs: 50,
-  inputs: fc
-    .record({
-      spec: autoscalerSpec,
-      limits: withProbability(0.6, oneOf({ maxReplicas: 12 }, { maxReplicas: 30 })),
-      isStabilized: weighted([3, false], [1, true]),
-      usage: fc.option(usage, { freq: 12 }),
-      pods: somePods("web", 8, measured),
-      more: weighted([5, 0], [2, -1], [2, -2], [2, -4], [1, 1], [1, 3]),
-      target: weighted([40, "web"], [1, "missing"]),
-      status: withProbability(0.2, oneOf({ status: EARLIER_STATUS })),
-      hasRival: weighted([30, false], [1, true]),
-    })
-    .map(({ spec, limits, isStabilized, usage, pods, more, target, status, hasRival }) => {
-      const ready = Math.max(1, (pods as unknown as Pod[]).filter(isPodReady).length);
-      const annotations = usage && {
-        "load.seatrial/cpu": `${ready * usage[0]}m`,
-        "load.seatrial/memory": `${ready * usage[1]}Mi`,
-      };
-      // In the first sync, any stabilization window prevents a change in its direction.
-      const atOnce = { stabilizationWindowSeconds: 0 };
-      const behavior = { scaleUp: atOnce, scaleDown: atOnce };
-      const own = isStabilized || !("behavior" in spec) ? spec : overlay(spec, { behavior });
-      const autoscaler = (name: string) => ({
-        apiVersion: "autoscaling/v2",
-        kind: "HorizontalPodAutoscaler",
-        metadata: { name, ...(annotations && { annotations }) },
-        spec: { scaleTargetRef: { apiVersion: "apps/v1", kind: "ReplicaSet", name: target }, ...own, ...limits },
-        ...status,
-      });
-      const replicas = Math.max(pods.length === 0 ? 0 : 1, pods.length + more);
-      return [autoscaler("web"), ...(hasRival ? [autoscaler("rival")] : []), replicaSet("web", replicas), ...pods];
-    })
-    .map((objects) => ({ objects })),
-};
 
 /** Generates the affinity of a pod to pods that may be in other namespaces. */
 const foreignAffinity = fc

@@ -26,7 +26,7 @@ import {
   workloadChange,
 } from "./pods.ts";
 import { withRefusals } from "./refusals.ts";
-import { withConflict } from "./replacements.ts";
+import { withConflict, withMissedDeletion } from "./replacements.ts";
 import { foreignCondition, optionalFields, withOwnerChange } from "./workloads.ts";
 
 const bound = fc.constantFrom<(number | string)[]>(0, 1, 2, 3, "10%", "25%", "50%", "100%");
@@ -320,7 +320,11 @@ export const DEPLOYMENT: Component = withConnectionFaults(["replicasets", "repli
   inputs: withRefusals(
     withConflict(
       withOwnerChange(
-        changing(deploymentObjects, [deploymentChange, fc.constant(losingPods)]),
+        withMissedDeletion(
+          changing(deploymentObjects, [deploymentChange, fc.constant(losingPods)]),
+          "ReplicaSet",
+          "replicasets",
+        ),
         "ReplicaSet",
         "replicasets",
       ),

@@ -15,13 +15,19 @@ import { overlay } from "../shared/overlay.ts";
 import type { ClusterSuite } from "../shared/suite-base.ts";
 import { LAST_CHANGE_MS } from "./changes.ts";
 import type { Component } from "./component.ts";
-import { componentSystem, SCHEDULER_NAME, SCHEDULING_QUEUE_NAME } from "./system.ts";
+import { componentSystem, isUndisturbed } from "./system.ts";
 
 type Components = Readonly<Record<string, Component>>;
 
 /** The component that a scenario runs alone, or undefined if it runs a whole cluster. */
 function componentOf(scenario: ClusterScenario): string | undefined {
   return (scenario as { readonly component?: string }).component;
+}
+
+/** Returns the description of the component that a scenario runs alone, or undefined if it runs a whole cluster. */
+function componentIn(components: Components, scenario: ClusterScenario): Omit<Component, "inputs"> | undefined {
+  const component = components[componentOf(scenario) ?? ""];
+  return component?.undisturbed !== undefined && isUndisturbed(scenario) ? component.undisturbed : component;
 }
 
 /** Returns the field by which the scenarios of a suite name one of its components. */
@@ -52,15 +58,15 @@ export function withComponentRuns(
     const name = componentOf(scenario);
     if (name === undefined) return suite.system(scenario);
     // Raft decides nothing in a component run, so its page has no tab for it.
-    return { ...componentSystem(name, components[name]!, suite, scenario), pageTabs: [CLUSTER_TAB] };
+    return { ...componentSystem(name, componentIn(components, scenario)!, suite, scenario), pageTabs: [CLUSTER_TAB] };
   };
   return {
     ...suite,
     system,
     ...(suite.notes && { notes: { ...suite.notes, system } }),
-    propertiesOf: (scenario) => components[componentOf(scenario) ?? ""]?.properties,
+    propertiesOf: (scenario) => componentIn(components, scenario)?.properties,
     contradiction(scenario) {
-      const component = components[componentOf(scenario) ?? ""];
+      const component = componentIn(components, scenario);
       const error = suite.contradiction(scenario) ?? component?.scenarioError?.(scenario);
       return error ?? (component === undefined ? null : componentError(component, scenario));
     },
@@ -91,8 +97,8 @@ export function scenariosOfComponents(
 
 /** Generates the scenarios of a component. Their other fields are those of `base`. */
 function componentScenarios(component: string, { durationMs, inputs }: Component, base: ClusterScenario) {
-  const phases = { ...base.phases, chaosMs: durationMs };
-  return inputs.map(({ objects, workload = [], faults = [], settings, traffic, system: own, config }) => {
+  return inputs.map(({ objects, workload = [], faults = [], settings, traffic, system: own, config, ...drawn }) => {
+    const phases = { ...base.phases, chaosMs: drawn.durationMs ?? durationMs };
     const controllers = settings && { controllers: { [component]: settings } };
     const system = {
       ...base.system,
@@ -107,15 +113,10 @@ function componentScenarios(component: string, { durationMs, inputs }: Component
 
 /** Returns the first part of a scenario that a run of one component cannot have, or that leaves it no decision. */
 function componentError(
-  { durationMs, subject, system: ownSystem, takesFaults }: Component,
+  { durationMs, subject, system: ownSystem, takesFaults }: Omit<Component, "inputs">,
   scenario: ClusterScenario,
 ): ScenarioError | null {
   const { system, workload, faults, phases } = scenario;
-  if (workload.length > 0 && componentOf(scenario) === SCHEDULER_NAME)
-    return {
-      path: ["workload"],
-      message: `Not valid with this \`component\`: its run has no kubectl, but that of ${SCHEDULING_QUEUE_NAME} has`,
-    };
   if (faults.length > 0 && !takesFaults)
     return { path: ["faults"], message: "Not valid with this `component`: its run has no faults" };
   for (const [i, object] of system.objects.entries()) {

@@ -8,7 +8,7 @@ import { objectRef } from "../shared/episode.ts";
 import { overlay } from "../shared/overlay.ts";
 import { applying, deleting, inOrder, patching } from "./changes.ts";
 import type { Inputs } from "./component.ts";
-import { TO_API } from "./connection-faults.ts";
+import { EXPIRING_WATCHES, FROM_API, TO_API } from "./connection-faults.ts";
 
 const DELAY: Extract<Fault, { kind: "clog" }> = {
   kind: "clog",
@@ -18,21 +18,50 @@ const DELAY: Extract<Fault, { kind: "clog" }> = {
   messages: ["apiCall create pods", "apiCall delete pods"],
 };
 
+const EDITED = { metadata: { annotations: { edited: "true" } } };
+
+/** Returns the fault and the settings with which informers miss the events of the next 700 ms, and list again. */
+function missingEvents(atMs: number, ...resources: readonly string[]): Pick<Inputs, "faults" | "config"> {
+  const messages = resources.map((resource) => `apiWatchEvents ${resource}`);
+  return { faults: [{ kind: "clog", atMs, durationMs: 700, ...FROM_API, messages }], config: EXPIRING_WATCHES };
+}
+
 /**
- * In an eighth of the inputs, deletes the workload and creates it again during the first sync that changes a pod.
+ * In an eighth of the inputs, deletes the workload and creates it again during the first sync that changes a pod. In
+ * half as many, it does so before the controller has seen those changes, and only a list shows the new workload.
  *
  * @param resource the resource of the workload, which is the first object of the inputs
  */
 export function withReplacement(inputs: Arbitrary<Inputs>, resource: string): Arbitrary<Inputs> {
-  return fc.tuple(inputs, weighted([7, false], [1, true])).map(([own, isReplaced]) => {
+  return fc.tuple(inputs, weighted([13, null], [2, "watched"], [1, "listed"])).map(([own, how]) => {
     const { status: _, ...manifest } = own.objects[0]!;
     const { name, deletionTimestamp } = asKubeObject(manifest).metadata;
-    if (!isReplaced || deletionTimestamp !== undefined) return own;
+    if (how === null || deletionTimestamp !== undefined) return own;
     const steps = inOrder([
       [50, deleting(objectRef(resource, "default", name), { propagation: "Background" })],
       [100, applying(manifest)],
     ]);
-    return { ...own, workload: [...steps, ...(own.workload ?? [])], faults: [DELAY] };
+    const disturbance = how === "listed" ? missingEvents(0, resource, "pods") : { faults: [DELAY] };
+    return { ...own, workload: [...steps, ...(own.workload ?? [])], ...disturbance };
+  });
+}
+
+/**
+ * In a sixth of the inputs without operations, deletes an object of this kind while its watch misses the event. The
+ * informer then reports the deletion with the last version that it has seen, and no other event follows.
+ */
+export function withMissedDeletion(inputs: Arbitrary<Inputs>, kind: string, resource: string): Arbitrary<Inputs> {
+  return fc.tuple(inputs, weighted([5, false], [1, true]), fc.nat(5)).map(([own, isMissed, at]) => {
+    const objects = own.objects.filter((one) => one.kind === kind).map(asKubeObject);
+    const { namespace = "default", name } = objects[at % objects.length]?.metadata ?? {};
+    if (!isMissed || name === undefined || own.workload?.length) return own;
+    const object = objectRef(resource, namespace, name);
+    // A watch expires only if it has missed more than one event.
+    const workload = inOrder([
+      [300, patching(object, EDITED)],
+      [310, deleting(object)],
+    ]);
+    return { ...own, workload, ...missingEvents(290, resource) };
   });
 }
 
@@ -62,7 +91,7 @@ export function withFailedAdoption(inputs: Arbitrary<Inputs>, resource: string):
  */
 export function withConflict(inputs: Arbitrary<Inputs>, kind: string, resource: string): Arbitrary<Inputs> {
   const annotate = ({ metadata: { namespace = "default", name } }: KubeObject) =>
-    patching(objectRef(resource, namespace, name), { metadata: { annotations: { edited: "true" } } })(50);
+    patching(objectRef(resource, namespace, name), EDITED)(50);
   return fc.tuple(inputs, weighted([9, false], [1, true])).map(([own, conflicts]) => {
     if (!conflicts) return own;
     const edited = own.objects.filter((one) => one.kind === kind).map(asKubeObject);

@@ -80,9 +80,18 @@ const nodeRequirement = oneOf(
 
 const nodeTerm = fewParts(nodeRequirement);
 
+/** Generates the fields by which a term selects pods. A term without a selector selects none. */
+const selection = withProbability(
+  0.94,
+  merged(
+    fc.record({ labelSelector: selector }),
+    withProbability(0.2, oneOf({ matchLabelKeys: ["tier"] }, { mismatchLabelKeys: ["tier"] })),
+  ),
+);
+
 const podTerm = merged(
-  fc.record({ topologyKey, labelSelector: selector }),
-  withProbability(0.2, oneOf({ matchLabelKeys: ["tier"] }, { mismatchLabelKeys: ["tier"] })),
+  fc.record({ topologyKey }),
+  selection,
   withProbability(
     0.2,
     fewParts(
@@ -392,8 +401,14 @@ function isWaiting(object: KubeObject): boolean {
   return !nodeName && schedulerName === "default-scheduler" && schedulingGates.length === 0;
 }
 
-export const SCHEDULER: Component = {
-  weight: 3,
+/** Generates the names of a few aspects, and a number of nodes. */
+export const clusterShape = fc.tuple(
+  fc.uniqueArray(anyAspect, { minLength: 2, maxLength: 5 }),
+  fc.constantFrom(1, 2, 2, 3, 3, 4),
+);
+
+/** The scheduler's first decision for each pod. Only stored and shrunk scenarios end after it. */
+export const FIRST_DECISIONS: Omit<Component, "inputs"> = {
   subject: { name: "a Pod that waits for the default scheduler", is: isWaiting },
   properties: [
     "skew-within-bounds",
@@ -409,13 +424,4 @@ export const SCHEDULER: Component = {
     "queue-is-in-order",
   ].map((name) => `scheduler/${name}`),
   durationMs: 50,
-  inputs: fc
-    .tuple(fc.uniqueArray(anyAspect, { minLength: 2, maxLength: 5 }), fc.constantFrom(1, 2, 2, 3, 3, 4))
-    .chain(([names, nodes]) =>
-      clusterWith(
-        names.map((name) => ASPECTS[name]!),
-        nodes,
-      ),
-    )
-    .map((objects) => ({ objects })),
 };

@@ -57,7 +57,7 @@ const revisionHistoryLimit = weighted([4, 10], [1, 0], [1, 1], [1, 2]);
  * Generates the templates of a set's revisions, oldest first, as letters. The set's own template is `a`. It may be the
  * latest one, have no revision yet, have an earlier one as after a rollback, or have two. A capital letter stands for
  * a revision without an owner. The revision `x` has the name that the set would give to the revision of `a`. So has
- * `X`, which also has the template `a`, but which the set does not select.
+ * `X`, which also has the template `a`, but which the set does not select. The set controls `u`, but does not select it.
  */
 const history = weighted(
   [2, "a"],
@@ -72,6 +72,7 @@ const history = weighted(
   [1, "cbA"],
   [2, "DCba"],
   [1, "X"],
+  [1, "uba"],
   [2, "xcb"],
 );
 
@@ -94,7 +95,7 @@ function revisionsOf(set: ManifestSpec, letters: string): readonly ManifestSpec[
       kind: "ControllerRevision",
       metadata: {
         name,
-        labels: { ...(letter !== "X" && LABELS), [keys.REVISION_HASH_LABEL]: name },
+        labels: { ...(!"Xu".includes(letter) && LABELS), [keys.REVISION_HASH_LABEL]: name },
         ...(letter === letter.toLowerCase() && controlledBy(kind, "web")),
       },
       data: { spec: { template: { ...template, $patch: "replace" } } },

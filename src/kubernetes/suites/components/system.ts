@@ -9,18 +9,23 @@ import type { ClusterSuite } from "../shared/suite-base.ts";
 import type { Component } from "./component.ts";
 import { storingApi } from "./storing-api.ts";
 
-export const SCHEDULER_NAME = "scheduler";
+const SCHEDULER_NAME = "scheduler";
 export const SCHEDULING_QUEUE_NAME = "scheduling-queue";
 const PROXY_NAME = "proxy";
 
+/** Whether a scenario has neither operations nor faults. */
+export function isUndisturbed({ workload, faults }: ClusterScenario): boolean {
+  return workload.length === 0 && faults.length === 0;
+}
+
 /**
  * Returns the system of a component run. A manager with one controller, the scheduler, or the proxy of the first node
- * with its clients, gets the storing API and kubectl. For its first decisions alone, the scheduler gets a stub, which is
- * faster, because its own cache already shows them.
+ * with its clients, gets the storing API and kubectl. An undisturbed scenario of `scheduler` tests only its first
+ * decisions. It gets a stub that serves fixed objects, because the scheduler's own cache already shows those decisions.
  */
 export function componentSystem(
   name: string,
-  component: Component,
+  component: Omit<Component, "inputs">,
   suite: ClusterSuite,
   scenario: ClusterScenario,
 ): System<ClusterTypes> {
@@ -30,9 +35,10 @@ export function componentSystem(
   const whole = suite.system({ ...scenario, system: { ...scenario.system, ...size, objects: [] } });
   const member = whole.processes.map(({ config }) => config).find((config) => config.kind === "member")!;
   const proxy = whole.processes.find(({ config }) => config.kind === "proxy");
+  const runsScheduler = name === SCHEDULER_NAME || name === SCHEDULING_QUEUE_NAME;
   const processes = whole.processes.flatMap((process): ProcessSpec<ClusterTypes>[] => {
     const { config } = process;
-    if (name === SCHEDULER_NAME) {
+    if (name === SCHEDULER_NAME && isUndisturbed(scenario)) {
       if (config.kind !== "apiServer") return config.kind === "scheduler" ? [process] : [];
       return [{ ...process, machine: stubApi(objects) as unknown as Machine<ClusterTypes> }];
     }
@@ -43,9 +49,9 @@ export function componentSystem(
         return [{ ...process, host, machine: storingApi(objects, member, config.ringEventsMax) }];
       }
       case "scheduler":
-        return name === SCHEDULING_QUEUE_NAME ? [process] : [];
+        return runsScheduler ? [process] : [];
       case "controllerManager": {
-        if (name === PROXY_NAME || name === SCHEDULING_QUEUE_NAME) return [];
+        if (name === PROXY_NAME || runsScheduler) return [];
         const settings = { [name]: { ...component.settings, ...config.settings[name] } };
         return [{ ...process, config: { ...config, controllers: [name], settings } }];
       }

@@ -13,9 +13,10 @@ import { replicationControllersConverge } from "../../../../properties/workloads
 import { rolesAreAggregated } from "../../../../properties/workloads/security/roles-are-aggregated.ts";
 import { tokensFollowAccounts } from "../../../../properties/workloads/security/tokens-follow-accounts.ts";
 import { reading } from "../../../engine/checkers/state-format.ts";
+import { AUTOSCALER } from "../components/autoscaler.ts";
 import { CRON_JOB, DISRUPTION, TTL_AFTER_FINISHED } from "../components/batch.ts";
 import type { Component } from "../components/component.ts";
-import { AUTOSCALER, QUOTA, REPLICASET } from "../components/controllers.ts";
+import { QUOTA, REPLICASET } from "../components/controllers.ts";
 import { DEPLOYMENT } from "../components/deployments.ts";
 import { ENDPOINT_SLICE } from "../components/endpoints.ts";
 import { JOB } from "../components/jobs.ts";

@@ -8,7 +8,7 @@ import { type ClusterSpec, clusterWith, type ManifestSpec } from "../../cluster/
 import { settingsWith } from "../../cluster/scenario/settings.ts";
 import { planUserObjects, type UserObjects } from "../../cluster/scenario/user-manifests.ts";
 import { componentField } from "../components/index.ts";
-import { SCHEDULER } from "../components/scheduler.ts";
+import { SCHEDULER } from "../components/scheduler-history.ts";
 import { SCHEDULING_QUEUE } from "../components/scheduling-queue.ts";
 import { SCHEDULING_QUEUE_NAME } from "../components/system.ts";
 import { type ChaosPlan, withFaultsAndOperations, withFeaturesAndChaos } from "../shared/chaos.ts";

@@ -97,7 +97,7 @@ const settings = fc.record({
 /**
  * Generates scaling policies that allow smaller steps than the load calls for, with periods that span several syncs.
  */
-const slowRules = fc.record({
+export const slowRules = fc.record({
   stabilizationWindowSeconds: fc.constant(0),
   selectPolicy: fc.constantFrom("Max", "Min"),
   policies: fc.array(
