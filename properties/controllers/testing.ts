@@ -16,7 +16,7 @@ export function resourceOf({ apiVersion, kind }: Loose): string {
 
 interface Script {
   readonly controller: string;
-  /** The key of all syncs. */
+  /** The key of the syncs, until a test turns to another one. */
   readonly key: string;
   readonly config: Loose;
   /** The resources that have an informer even without objects. */
@@ -29,7 +29,7 @@ interface Script {
  */
 export class ControllerStory {
   readonly harness: ClusterHarness;
-  protected readonly key: string;
+  protected key: string;
   /** The controller's queue, without the sync in progress, and its state between syncs. */
   protected queue: WorkQueue = EMPTY_QUEUE;
   protected state: Loose = null;
@@ -72,6 +72,12 @@ export class ControllerStory {
   protected send(request: Loose, beginsSync = false): this {
     const tag = { slot: 0, key: this.key, continuesSync: this.#call !== null && !beginsSync };
     return this.#change({ id: `call-${++this.#ids}`, request, tag });
+  }
+
+  /** Lets the following syncs work on another key. */
+  turnsTo(key: string): this {
+    this.key = key;
+    return this;
   }
 
   /** The ID of the open request. */

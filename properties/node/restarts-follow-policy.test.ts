@@ -102,3 +102,15 @@ test("a container that was killed for a failed probe restarts although it exits 
   expect(killed("OnFailure")).toBeNull();
   expect(killed("Never")).toMatch(/restartPolicy is Never/);
 });
+
+test("an attempt that never started allows no restart that the attempt before it forbids", () => {
+  const startedAfter = (...earlier: Loose[]) => {
+    const run = new ClusterHarness(restartsFollowPolicy).put(podOf("a", { spec: { restartPolicy: "Never" } }));
+    return runs(run, "runtime-1", ...earlier, containerOf("a", { attempt: 2 })).violated;
+  };
+  const unstarted = containerOf("a", { attempt: 1, state: "exited", startedAt: 0 });
+  const ended = containerOf("a", { state: "exited", exitCode: 1 });
+  expect(startedAfter(unstarted)).toBeNull();
+  expect(startedAfter(ended, { ...unstarted, image: "other" })).toBeNull();
+  expect(startedAfter(ended, unstarted)).toMatch(/after exit code 1, but the pod's restartPolicy is Never/);
+});

@@ -95,8 +95,10 @@ function checkPolicy(
   const container = pod.spec.containers.find(({ name }) => name === now.container);
   const policy = container?.restartPolicy ?? pod.spec.restartPolicy ?? "Always";
   if (policy === "Always" || container === undefined || mayRestartAll(pod.spec)) return;
-  const before = lastBefore(process.state, now);
-  if (before === undefined || before.state !== "exited" || before.startedAt === 0 || replaced.has(before.id)) return;
+  let before = lastBefore(process.state, now);
+  // An attempt that never started has no exit code of its own, so the attempt before it decides.
+  while (before?.startedAt === 0 && before.image === now.image) before = lastBefore(process.state, before);
+  if (before === undefined || before.state !== "exited" || replaced.has(before.id)) return;
   // A container with a new image restarts whatever its policy.
   if (before.image !== now.image || restartsAfter(pod.spec, container, before.exitCode)) return;
   context.violate(

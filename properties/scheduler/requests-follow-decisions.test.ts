@@ -29,3 +29,27 @@ test("only a victim is deleted, and only with its condition", () => {
   expect(after({ nominated: "n1", victims: [low] }, deletion, pod)).toBeNull();
   expect(after({}, deletion, marked)).toContain("which it has not chosen as a victim");
 });
+
+test("a victim is marked again only if the first patch has failed", () => {
+  const status = { conditions: [{ type: "DisruptionTarget" }] };
+  const patch = { metadata: { uid: "Pod-low" }, status };
+  const mark: Loose = {
+    verb: "patch",
+    resource: "pods",
+    namespace: "default",
+    name: "low",
+    subresource: "status",
+    patch,
+  };
+  const markedAfter = (response: Loose) => {
+    const state = decided(schedulerState([nodeOf("n1")], [low]), pod, { nominated: "n1", victims: [low] });
+    const run = new ClusterHarness(requestsFollowDecisions).put(low).step("scheduler-1", state);
+    const message = { kind: "apiAnswer", id: run.call("scheduler-1", mark), response };
+    run.step("scheduler-1", {}, { kind: "receive", message } as Loose).call("scheduler-1", mark);
+    return run.violated;
+  };
+  expect(markedAfter({ kind: "status", status: { status: "Failure", code: 500 } })).toBeNull();
+  expect(markedAfter({ kind: "object", object: low })).toBe(
+    "scheduler-1 marks default/low again instead of deleting it",
+  );
+});

@@ -48,3 +48,15 @@ test("a rejected pod waits for an event, unless one has come during its attempt"
   expect(rejectedAfter({}, backoff)).toContain("again too early");
   expect(rejectedAfter({ api: schedulerState([], [pod]).api }, backoff)).toBeNull();
 });
+
+test("a pod must be tried as soon as the informers have listed", () => {
+  const idle = (synced: boolean) => {
+    const api = { informers: state.api.informers.map((one: Loose) => ({ ...one, synced })) };
+    const run = new ClusterHarness(retriesAreOnTime, ["scheduler-1"], { "scheduler-1": { ...state, runsSince: 0 } });
+    run.step("scheduler-1", { api, ...queueWith({}) });
+    for (const second of [1, 2, 3, 4]) run.step("scheduler-1", {}, at(second));
+    return run.violated;
+  };
+  expect(idle(false)).toBeNull();
+  expect(idle(true)).toContain("leaves default/a in its active queue");
+});

@@ -42,3 +42,12 @@ test.each([
   expect(seeing(orphan).creates(podOf("")).violated).toBe("goes on although it has not adopted v1");
   expect(seeing(withMeta(webRevision(kind, 1), { labels: {} })).creates(podOf("")).violated).toBe(ofUnselected);
 });
+
+test.each([
+  ["StatefulSet", "releases v1, but it must keep its revisions"],
+  ["DaemonSet", null],
+])("only a DaemonSet releases a revision that it does not select: %s", (kind, violated) => {
+  const revision = withMeta(webRevision(kind, 1), { labels: {} });
+  const patch = { metadata: { ...release.metadata, uid: revision.metadata.uid } };
+  expect(new SyncStory(adoptionsAreJustified, web(kind), [revision]).patches(revision, patch).violated).toBe(violated);
+});

@@ -117,3 +117,15 @@ test("a duplicate of a StatefulSet's update revision counts against its limit", 
   expect(violated(1)).toBeNull();
   expect(violated(2)).toMatch(/within its history limit/);
 });
+
+test.each(["StatefulSet", "DaemonSet"])("a %s counts the revision that it has just adopted", (kind) => {
+  const createdAfterAdopting = (version: number, revision: number) => {
+    const adopted = webRevision(kind, version);
+    return new SyncStory(historyIsKept, web(kind), [withMeta(adopted, { ownerReferences: [] })])
+      .patches(adopted, {})
+      .creates({ ...withMeta(webRevision(kind, 2), { name: "new" }), revision }).violated;
+  };
+  expect(createdAfterAdopting(1, 2)).toBeNull();
+  expect(createdAfterAdopting(1, 1)).toMatch("revision: expected 2, got 1");
+  expect(createdAfterAdopting(2, 1)).toMatch("v2 has its template already");
+});

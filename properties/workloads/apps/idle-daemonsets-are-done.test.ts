@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { Loose } from "../../cluster/testing.ts";
+import { type Loose, withMeta } from "../../cluster/testing.ts";
 import { idleDaemonSetsAreDone } from "./idle-daemonsets-are-done.ts";
 import { node, SyncStory, web, webPod, webRevision } from "./testing.ts";
 
@@ -47,4 +47,14 @@ test("during a surge, only an old pod that is ready waits for its successor", ()
   };
   expect(beside(true)).toBeNull();
   expect(beside(false)).toBe("pod web-0 is due for its update");
+});
+
+test("expectations hold back a successor only if the sync has changed a pod after the replacement", () => {
+  const set = web("DaemonSet");
+  const successor = withMeta(set, { uid: "successor" });
+  const creating = () =>
+    new SyncStory(idleDaemonSetsAreDone, set, [node(0), node(1)]).creates(webPod("DaemonSet", 0)).sees(successor);
+  const idle = (story: SyncStory) => story.expectsPod().after(1).ends().violated;
+  expect(idle(creating())).toBe("node-0 has no pod");
+  expect(idle(creating().creates(webPod("DaemonSet", 1)))).toBeNull();
 });

@@ -85,3 +85,9 @@ test("an update of a pod restores its name label and keeps the others", () => {
   expect(repaired({ app: "web" }, labelled({ app: "web" }))).toMatch(/without its name label/);
   expect(repaired({ app: "web", team: "a" }, pod(0))).toMatch(/removes another label/);
 });
+
+test("a claim is not updated if its owners are right", () => {
+  expect(story({ volumeClaimTemplates }, pod(0), claim).updates(claim).violated).toBe(
+    "updates claim data-web-0 without changing its owners",
+  );
+});

@@ -32,3 +32,31 @@ test.each(["ReplicaSet", "Job"])("a %s waits for the patch of a pod that it then
   expect(afterPatching({})).toBe("begins a sync before its cache of pods shows its write of web-0");
   expect(afterPatching({ owner: undefined })).toBeNull();
 });
+
+test("a deletion may be repeated after a shortened timeout of the expectations", () => {
+  const pod = webPod("ReplicaSet", 0);
+  const repeatedAfter = (seconds: number) =>
+    new SyncStory(syncsSeeOwnWrites, web("ReplicaSet"), [pod], { expectationsTimeoutUs: 5_000_000 })
+      .deletes(pod)
+      .ends()
+      .after(seconds)
+      .deletes(pod).violated;
+  expect(repeatedAfter(4)).toMatch("deletes pod web-0 again");
+  expect(repeatedAfter(5)).toBeNull();
+});
+
+test("the clean-up of an orphan excuses only a Job that has the name of its owner", () => {
+  const afterOrphanOf = (name: string) => {
+    const orphan = webPod("Job", 1, 2, { owner: withMeta(web("Job"), { name, uid: "earlier" }) });
+    return new SyncStory(syncsSeeOwnWrites, web("Job"))
+      .creates(withMeta(webPod("Job", 0), { resourceVersion: "9999" }))
+      .ends()
+      .turnsTo("orphan:default/web-1")
+      .patches(orphan, {})
+      .ends()
+      .turnsTo("default/web")
+      .updates(web("Job")).violated;
+  };
+  expect(afterOrphanOf("web")).toBeNull();
+  expect(afterOrphanOf("other")).toMatch("begins a sync before its cache of pods shows its write");
+});

@@ -67,3 +67,9 @@ test("a pod that a terminating namespace has refused may count as active, but no
   expect([idle(0), idle(1)]).toEqual([null, null]);
   expect(idle(2)).toMatch("status.active: expected 0, got 2");
 });
+
+test("the first sync of a new Job waits for no timer, but that of a Job with a status may", () => {
+  const postponed = (job: object) => story().postpones(1).sees(job).violated;
+  expect(postponed({ ...jobOf(), status: {} })).toMatch("delays the first sync of the new Job default/work");
+  expect(postponed(jobOf())).toBeNull();
+});

@@ -1,5 +1,5 @@
 import { emptyOrderedMap, mapSet } from "../../../models/kernel/index.ts";
-import { EMPTY_QUEUE } from "../../../models/machinery/client/workqueue.ts";
+import { EMPTY_QUEUE, queueAddAfter } from "../../../models/machinery/client/workqueue.ts";
 import { timeOf } from "../../../models/machinery/time.ts";
 import {
   JOB_INDEX_ANNOTATION,
@@ -80,6 +80,12 @@ export class SyncStory extends ControllerStory {
   ends({ failed = false } = {}): this {
     this.queue = { ...EMPTY_QUEUE, failures: failed ? mapSet(emptyOrderedMap(), this.key, 1) : emptyOrderedMap() };
     return this.end();
+  }
+
+  /** Sets a timer for the key, from the next step on. */
+  postpones(seconds: number): this {
+    this.queue = queueAddAfter(this.queue, this.key, this.harness.now, seconds * 1_000_000);
+    return this;
   }
 
   /** Advances time by this many seconds, and lets the controller manager take a step in each second. */

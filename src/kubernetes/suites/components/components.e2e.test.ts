@@ -41,7 +41,7 @@ describe.each([controlPlaneSuite, networkSuite, schedulerSuite] as AnySuite[])("
   test("every component decides something before its run ends", () => {
     const expected: Record<string, string[]> = {
       network: ["endpointslice/updated", "endpoints/created", "endpoints/mirrored", "proxy/packet/endpoint-chosen"],
-      scheduler: ["scheduler/assumed", "scheduler/nominated"],
+      scheduler: ["scheduler/assumed", "scheduler/nominated", "scheduler/bind-unknown", "queue/backoff-over"],
       "control-plane": [
         "replicaset/deleted",
         "deployment/proportional-scaling",
@@ -152,6 +152,7 @@ describe("a missing action", () => {
     ["statefulset", "workloads/apps/idle-statefulsets-are-done"],
     ["daemonset", "workloads/apps/idle-daemonsets-are-done"],
     ["resourcequota", "apiserver/quota-usage-is-counted"],
+    ["horizontal-pod-autoscaler", "workloads/apps/autoscalers-sync-periodically"],
     ["job", "workloads/batch/jobs-act-in-time"],
     ["cronjob", "workloads/batch/crons-act-in-time"],
     ["ttl-after-finished", "workloads/batch/finished-jobs-expire"],
@@ -172,9 +173,9 @@ describe("a missing action", () => {
     expect(violationWith(name, () => ({ sync: () => DONE }))?.explanation).toMatch(/ has not | plans no write /);
   });
 
-  test("is noticed in the runs of every controller but the autoscaler, whose runs last only 50 ms", () => {
+  test("is noticed in the runs of every controller", () => {
     const isMissed = (name: string) => violationWith(name, () => ({ sync: () => DONE })) === undefined;
-    expect(Object.keys(CONTROLLER_COMPONENTS).filter(isMissed)).toEqual(["horizontal-pod-autoscaler"]);
+    expect(Object.keys(CONTROLLER_COMPONENTS).filter(isMissed)).toEqual([]);
   });
 
   test.each(["replicaset", "statefulset", "daemonset", "disruption"])(
