@@ -4,14 +4,15 @@ import type { Fault } from "../../../engine/simulator/faults.ts";
 import type { ScenarioError } from "../../../raft-suites/members/name-checks.ts";
 import type { ClusterScenario } from "../../cluster/scenario/scenario.ts";
 import { API_WRITE } from "../../cluster/system/digest.ts";
+import { overlay } from "../shared/overlay.ts";
 import { LAST_CHANGE_MS } from "./changes.ts";
 import { type Component, few, type Inputs } from "./component.ts";
 
 const MANAGER = "controller-manager-1";
 const API = "api-1";
 
-const toApi = (client: string) => ({ from: client, to: API });
-const fromApi = (client: string) => ({ from: API, to: client });
+export const toApi = (client: string) => ({ from: client, to: API });
+export const fromApi = (client: string) => ({ from: API, to: client });
 
 export const TO_API = toApi(MANAGER);
 export const FROM_API = fromApi(MANAGER);
@@ -70,9 +71,11 @@ export function withConnectionFaults(resources: readonly string[], component: Co
     { weight: 2, arbitrary: lag.map((one) => ({ ...one, config: EXPIRING_WATCHES })) },
     { weight: 3, arbitrary: failingWrite(client) },
   );
-  const inputs = fc
-    .tuple(component.inputs, disturbance)
-    .map(([own, more]) => (more === null ? own : { ...own, ...more, faults: [...(own.faults ?? []), ...more.faults] }));
+  const inputs = fc.tuple(component.inputs, disturbance).map(([own, more]) => {
+    if (more === null) return own;
+    const config = more.config && overlay(own.config ?? {}, more.config);
+    return { ...own, ...(config && { config }), faults: [...(own.faults ?? []), ...more.faults] };
+  });
   return { ...component, inputs, takesFaults: true, scenarioError: (scenario) => faultError(client, scenario) };
 }
 

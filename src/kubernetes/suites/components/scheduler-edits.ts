@@ -4,7 +4,6 @@ import { resourceOfKind } from "../../../../models/machinery/resources.ts";
 import * as keys from "../../../../models/machinery/well-known.ts";
 import { type Arbitrary, fc } from "../../../engine/harness/suite/fast-check.ts";
 import type { ClusterOperation } from "../../cluster/scenario/operations.ts";
-import { scenarioWith } from "../../cluster/scenario/scenario.ts";
 import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
 import { asKubeObject } from "../../cluster/system/requests.ts";
 import { kubectl, objectRef } from "../shared/episode.ts";
@@ -212,11 +211,9 @@ export function inputsOf(all: readonly ManifestSpec[], edits: readonly TimedEdit
   });
   const classes = new Map([...missing].flatMap((one) => priorityClassOf(one) ?? []).map((one) => [one.value, one]));
   const objects = [...all.filter((one) => !missing.has(one)), ...classes.values()];
-  const system = all.some(({ kind }) => kind === "CSINode" || kind === "CSIDriver") && { config: WITH_CSI };
-  return { objects, workload: inOrder(actions), ...(system && { system }) };
+  const hasCsi = all.some(({ kind }) => kind === "CSINode" || kind === "CSIDriver");
+  return { objects, workload: inOrder(actions), ...(hasCsi && { config: { scheduler: { csi: true } } }) };
 }
-
-const WITH_CSI = overlay(scenarioWith({}).system.config, { scheduler: { csi: true } });
 
 /** Pods without a grace period are gone as soon as they are preempted. */
 export const NO_GRACE: Aspect = { pod: oneOf({ spec: { terminationGracePeriodSeconds: 0 } }) };

@@ -4,19 +4,23 @@
  */
 import { weighted } from "../../../engine/generators/arbitrary.ts";
 import { type Arbitrary, fc } from "../../../engine/harness/suite/fast-check.ts";
-import { type Component, type Inputs, listOf } from "./component.ts";
-import { withConnectionFaults } from "./connection-faults.ts";
+import type { Fault } from "../../../engine/simulator/faults.ts";
+import { overlay } from "../shared/overlay.ts";
+import { type Component, type Inputs, listOf, oneOf, withProbability } from "./component.ts";
+import { fromApi, toApi, withConnectionFaults } from "./connection-faults.ts";
 import { ASPECTS, clusterShape, clusterWith, FIRST_DECISIONS } from "./scheduler.ts";
 import { anyEdit, EDITS, inputsOf, NO_GRACE, type TimedEdit } from "./scheduler-edits.ts";
 import { SCHEDULING_QUEUE } from "./scheduling-queue.ts";
 
-const { newWaitingPod, anyPodGone, ownLabels, newNode, emptyNode, nodeGone, nodeReplaced } = EDITS;
+const { newWaitingPod, anyPodGone, ownLabels, newNode, emptyNode, nodeGone, nodeReplaced, cordon, zone, allocatable } =
+  EDITS;
 
 const edit = fc.oneof(
   { weight: 5, arbitrary: newWaitingPod },
   { weight: 4, arbitrary: anyPodGone },
   { weight: 1, arbitrary: ownLabels },
   { weight: 3, arbitrary: fc.oneof(newNode, emptyNode, nodeGone, nodeReplaced) },
+  { weight: 3, arbitrary: fc.oneof(cordon, zone, allocatable) },
   { weight: 4, arbitrary: anyEdit },
 );
 
@@ -32,21 +36,45 @@ const edits: Arbitrary<readonly TimedEdit[]> = listOf(fc.tuple(pauseMs, edit, fc
   });
 });
 
+const PROCESS = "scheduler-1";
+
+/** Generates a delay of the first bindings or of their events, so that edits meet pods that are only assumed. */
+const slowBindings = fc
+  .tuple(
+    weighted([3, 0], [1, 400], [2, 1300]),
+    fc.constantFrom(
+      { ...toApi(PROCESS), messages: ["apiCall create pods/binding"] },
+      { ...fromApi(PROCESS), messages: ["apiWatchEvents pods"] },
+    ),
+  )
+  .map(([durationMs, link]): Fault[] => (durationMs === 0 ? [] : [{ kind: "clog", atMs: 0, durationMs, ...link }]));
+
+/** With these settings, a backoff reaches its maximum, the queue is flushed and a binding times out within a run. */
+const SHORT_WAITS = {
+  podInitialBackoffMs: 100,
+  podMaxBackoffMs: 700,
+  unschedulableFlushMs: 4000,
+  flushEveryMs: 1000,
+  bindTimeoutMs: 3000,
+};
+
 const inputs: Arbitrary<Inputs> = fc
   .tuple(clusterShape, fc.boolean())
   .chain(([[names, nodes], hasGrace]) => {
     // A spread constraint must meet no terminating victim (preemption-counts-terminating-pods).
     const grace = hasGrace && !names.includes("spread") ? [] : [NO_GRACE];
-    return fc.tuple(clusterWith([...names.map((name) => ASPECTS[name]!), ...grace], nodes), edits);
+    const cluster = clusterWith([...names.map((name) => ASPECTS[name]!), ...grace], nodes);
+    return fc.tuple(cluster, edits, slowBindings, withProbability(0.3, oneOf({ scheduler: SHORT_WAITS })));
   })
-  .map(([objects, drawn]) => ({
-    ...inputsOf(objects, drawn, true),
-    durationMs: drawn.at(-1)![0] + SCHEDULING_QUEUE.durationMs,
-  }));
+  .map(([objects, drawn, faults, waits]) => {
+    const own = inputsOf(objects, drawn, true);
+    const durationMs = drawn.at(-1)![0] + SCHEDULING_QUEUE.durationMs;
+    return { ...own, config: overlay(own.config ?? {}, waits), faults, durationMs };
+  });
 
-/** The scheduler on the storing API. Its pods stay assumed for longer while their watch lags. */
+/** The scheduler on the storing API, with the properties of its decisions, its queue and its cache. */
 export const SCHEDULER: Component = withConnectionFaults(
-  ["pods", "pods", "pods", "nodes"],
-  { ...SCHEDULING_QUEUE, weight: 3, inputs, undisturbed: FIRST_DECISIONS },
-  "scheduler-1",
+  ["pods", "nodes", "persistentvolumeclaims"],
+  { ...SCHEDULING_QUEUE, weight: 2, inputs, undisturbed: FIRST_DECISIONS },
+  PROCESS,
 );

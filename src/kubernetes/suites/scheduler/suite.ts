@@ -6,7 +6,7 @@ import { CLUSTER_SUITE_BASE, type ClusterSuite } from "../shared/suite-base.ts";
 import { COMPONENTS, SchedulerScenarioSchema, schedulerScenario } from "./arbitrary.ts";
 
 /** The number of component runs after each run of a whole cluster. Together they take about half as long as it does. */
-const COMPONENT_RUNS = 150;
+const COMPONENT_RUNS = 100;
 
 /** Tests the scheduler with small nodes and demanding workloads: its invariants, and that no pod waits needlessly. */
 export const schedulerSuite: ClusterSuite = withComponentRuns(
