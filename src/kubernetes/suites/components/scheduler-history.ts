@@ -70,7 +70,9 @@ const inputs: Arbitrary<Inputs> = fc
     const own = inputsOf(objects, drawn, true);
     const durationMs = drawn.at(-1)![0] + SCHEDULING_QUEUE.durationMs;
     return { ...own, config: overlay(own.config ?? {}, waits), faults, durationMs };
-  });
+  })
+  // A few edits apply to no object.
+  .filter(({ workload = [] }) => workload.length > 0);
 
 /** The scheduler on the storing API, with the properties of its decisions, its queue and its cache. */
 export const SCHEDULER: Component = withConnectionFaults(

@@ -407,7 +407,7 @@ export const clusterShape = fc.tuple(
   fc.constantFrom(1, 2, 2, 3, 3, 4),
 );
 
-/** The scheduler's first decision for each pod. Only stored and shrunk scenarios end after it. */
+/** The scheduler's first decision for each pod. Generated runs go on after it, but a written or shrunk one may not. */
 export const FIRST_DECISIONS: Omit<Component, "inputs"> = {
   subject: { name: "a Pod that waits for the default scheduler", is: isWaiting },
   properties: [

@@ -1,3 +1,7 @@
+/**
+ * Small clusters that change while pods wait, for the scheduler's queue and cache. Most changes concern the reason
+ * why a pod waits.
+ */
 import { weighted } from "../../../engine/generators/arbitrary.ts";
 import { fc } from "../../../engine/harness/suite/fast-check.ts";
 import { overlay } from "../shared/overlay.ts";
