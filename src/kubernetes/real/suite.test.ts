@@ -43,6 +43,6 @@ longTest("only suites with real components have the findings that no model has",
 });
 
 test("the verdict counts the properties that cannot judge the real code", () => {
-  expect(scheduler.leftOut).toEqual(["11 properties of the model"]);
+  expect(scheduler.leftOut).toEqual(["12 properties of the model"]);
   expect(realControlPlane(build, { compares: false }).leftOut).toEqual([]);
 });
