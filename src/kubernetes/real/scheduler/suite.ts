@@ -18,6 +18,7 @@ const UNFIT = [
   "retries-back-off",
   "retries-are-on-time",
   "waits-end",
+  "bindings-fail-for-a-reason",
   "no-pod-is-lost",
   "helpful-events-requeue",
   ...[
