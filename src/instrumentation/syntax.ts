@@ -1,4 +1,4 @@
-import { type ParserOptions, parse } from "@babel/parser";
+import { type ParserOptions, type ParserPlugin, parse } from "@babel/parser";
 import type { Insertion } from "./insertions.ts";
 
 /** A node of Babel's syntax tree, with the fields that we read. Its `type` says which of them it has. */
@@ -64,6 +64,15 @@ export interface SyntaxTree {
 export function parseSyntax(source: string, options: ParserOptions = {}): SyntaxTree {
   const { program, comments, loc } = parse(source, { attachComment: false, errorRecovery: true, ...options });
   return { program: program as unknown as SyntaxNode, comments: comments ?? [], lastLine: loc!.end.line };
+}
+
+/** Parses a module or a script in the language that its path names. Throws SyntaxError. */
+export function parseSource(path: string, source: string): SyntaxTree {
+  const plugins: ParserPlugin[] = ["decorators", "decoratorAutoAccessors", "deprecatedImportAssert"];
+  if (/\.[cm]?tsx?$/.test(path)) plugins.push("typescript");
+  // Do not enable JSX in .ts files, where `<T>value` is a type assertion.
+  if (!/\.[cm]?ts$/.test(path)) plugins.push("jsx");
+  return parseSyntax(source, { sourceType: "unambiguous", plugins, allowReturnOutsideFunction: true });
 }
 
 /**

@@ -2,6 +2,7 @@ import { existsSync, readdirSync, rmSync } from "node:fs";
 import { join, relative, sep } from "node:path";
 import process from "node:process";
 import type { CampaignPlan, FoundViolation, NumberedRun } from "../engine/harness/campaign/campaign.ts";
+import { isDirected } from "../engine/harness/campaign/search-rows.ts";
 import { encodeVariant, type RealComponents, realOf, sourceOptionOf } from "../engine/harness/edits/variant.ts";
 import { FAILURE_FORMAT, type Failure } from "../engine/harness/results/failure.ts";
 import type { Scenario } from "../engine/harness/suite/scenario.ts";
@@ -27,7 +28,7 @@ export function originIn(
   { seed, profile, verification }: CampaignPlan,
   { run, attempt, isFurther }: NumberedRun & { readonly isFurther?: true },
 ): Failure["origin"] {
-  return verification === undefined && !isFurther
+  return verification === undefined && !isFurther && !isDirected(attempt?.search)
     ? { seed, profile: profile.name, run, ...(attempt && { attempt }) }
     : null;
 }

@@ -316,6 +316,7 @@ export async function runOnWorkers(
       runSecondsMax: options.runTimeout,
       replay,
       base,
+      measuresChange: true,
       coverage: coverage?.createCoverageMeter(pool, modules, (suite) => coordinator?.takeCoverage(suite) ?? []),
     });
     const result = reports.applyGates({ ...ungated, ...code });

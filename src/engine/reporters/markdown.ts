@@ -9,6 +9,7 @@ import { decideVerdict, remediesOf } from "../harness/verdict/verdict.ts";
 import { isVerification, statesOf } from "../harness/verdict/verification.ts";
 import { formatCount, pluralize } from "../narration/numbers.ts";
 import { printable, truncate } from "../narration/text.ts";
+import { describeChange, describeStep, differenceLines, summarizeChange } from "./change.ts";
 import { describeClients, sampleOf } from "./clients.ts";
 import {
   describeShrinking,
@@ -72,6 +73,10 @@ export function renderMarkdown(given: CampaignResult, { coverage }: MarkdownOpti
       add(RANK.story, violationPart(violation, suite, true));
       add(RANK.detail, storyPart(violation));
     }
+  for (const suite of result.suites) {
+    add(RANK.story, changePart(suite));
+    add(RANK.story, differingStepPart(suite));
+  }
   for (const suite of result.suites) add(RANK.failure, undecidedPart(suite));
   for (const fault of result.faults.slice(0, EXAMPLES_MAX)) add(RANK.failure, errorPart(fault, result));
   add(RANK.detail, coverage === undefined ? [] : [coverage.trim()]);
@@ -162,6 +167,19 @@ function clientsPart(suite: SuiteResult): string[] {
   const sample = sampleOf(suite);
   const shown = sample === null ? [] : ["", `${sample.heading}:`, "", ...codeBlock(sample.lines)];
   return [`**${text(suite.suite)}:** ${text(sentences.join(" "))}`, ...shown];
+}
+
+function changePart({ suite, change }: SuiteResult): string[] {
+  if (change === undefined) return [];
+  const items = summarizeChange(change, false).map((line) => `- ${text(line)}`);
+  return [`**${text(suite)}:** ${text(describeChange(change))}`, ...(items.length === 0 ? [] : ["", ...items])];
+}
+
+function differingStepPart({ change }: SuiteResult): string[] {
+  const step = change?.smallest;
+  if (step === undefined) return [];
+  const replay = step.replay === null ? [] : ["", ...codeBlock([step.replay])];
+  return [text(describeStep(step)), "", ...codeBlock(differenceLines(step, false)), ...replay];
 }
 
 function violationPart(violation: ViolationRow, suite: SuiteResult, isPreexisting = false): string[] {

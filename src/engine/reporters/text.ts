@@ -12,6 +12,7 @@ import { formatCount, pluralize } from "../narration/numbers.ts";
 import { citedSourceOf } from "../narration/sources.ts";
 import { joinNames, printable, truncate } from "../narration/text.ts";
 import { compareText, sumBy } from "../simulator/collections.ts";
+import { describeChange, describeStep, differenceLines, summarizeChange } from "./change.ts";
 import { describeClients, sampleOf } from "./clients.ts";
 import {
   describeShrinking,
@@ -138,6 +139,7 @@ function overview(result: CampaignResult, layout: Layout): string[] {
     suiteTable(suites, layout.paint),
     invariantLines(result, layout.paint),
     notes.join("\n"),
+    suites.flatMap((suite) => changeLines(suite, layout, `${suite.suite}: `)).join("\n"),
     ...suites.flatMap((suite) => violationParts(suite, layout)),
     suites
       .flatMap((suite) => [
@@ -223,7 +225,7 @@ function suitePart(suite: SuiteResult, { profile, seed, schedule }: CampaignResu
     found.push(...layout.optional([...fixed, ...findingLines(suite.knownFindings, layout, 0)]));
   }
   if (!verification) lines.push(...layout.optional(figureLines(suite, layout)));
-  lines.push(...found);
+  lines.push(...found, ...changeLines(suite, layout, ""));
   for (const part of violationParts(suite, layout)) lines.push("", part);
   lines.push(...sampleLines(suite, layout, ""), ...undecidedLines(suite, layout, ""));
   return lines.join("\n");
@@ -251,6 +253,17 @@ function figureLines(suite: SuiteResult, layout: Layout): string[] {
 function clientLines(suite: SuiteResult, { paragraph }: Layout, prefix: string): string[] {
   const sentences = describeClients(suite);
   return sentences.length === 0 ? [] : [paragraph(prefix + sentences.join(" "))];
+}
+
+function changeLines({ change }: SuiteResult, { paint, paragraph, verbose }: Layout, prefix: string): string[] {
+  if (change === undefined) return [];
+  const lines = [paragraph(prefix + describeChange(change))];
+  lines.push(...summarizeChange(change, verbose).map((line) => paragraph(line, "    ")));
+  const { smallest } = change;
+  if (smallest === undefined) return lines;
+  lines.push(paragraph(describeStep(smallest), "    "));
+  lines.push(...differenceLines(smallest, verbose).map((line) => `      ${printable(line)}`));
+  return smallest.replay === null ? lines : [...lines, paint.faint(`      See it: ${printable(smallest.replay)}`)];
 }
 
 function sampleLines(suite: SuiteResult, { paint, paragraph }: Layout, prefix: string): string[] {

@@ -7,8 +7,10 @@ import {
   type FoundViolation,
   joinBatches,
   type KnownRun,
+  type NumberedRun,
 } from "../harness/campaign/campaign.ts";
 import { lacksMainSearch } from "../harness/campaign/search-rows.ts";
+import { tallyOf } from "../harness/change/effect.ts";
 import { addCounts } from "../simulator/collections.ts";
 import { hashTexts } from "../simulator/hash.ts";
 import type { ChosenSearch } from "./strategies.ts";
@@ -51,7 +53,7 @@ export class BatchBuilder {
     this.#hashes.push({ run: this.#run, hash: hashTexts(this.#jobHashes) });
   }
 
-  addAttempt({ strategy, row }: ChosenSearch, { result, notes, details }: AttemptOutcome): void {
+  addAttempt({ strategy, row }: ChosenSearch, { result, notes, details }: AttemptOutcome, place: NumberedRun): void {
     const sums = this.#sums;
     const { remarks = [] } = result;
     const figures = { ...result };
@@ -68,6 +70,7 @@ export class BatchBuilder {
     }
     if (!strategy.isPartial) for (const remark of remarks) this.addRemark(remark);
     if (notes !== undefined) addNotes(sums, notes);
+    if (result.effect !== undefined) addNotes(sums, { changeTally: tallyOf(result.effect, place) });
     if (details !== undefined) this.#details.push({ ...joinBatches([]), ...details });
   }
 

@@ -2,7 +2,7 @@
 
 import type { CampaignPlan } from "../harness/campaign/campaign.ts";
 import { applicableProperties } from "../harness/run/applicable-properties.ts";
-import { fc, runSeedOf } from "../harness/suite/fast-check.ts";
+import { type Arbitrary, fc, runSeedOf } from "../harness/suite/fast-check.ts";
 import type { Scenario } from "../harness/suite/scenario.ts";
 import type { AnySuite } from "../harness/suite/suite.ts";
 import { sideRoleOf } from "./side-searches.ts";
@@ -24,7 +24,7 @@ export const componentRuns: Strategy = {
     job.generate((suite) => componentScenariosOf(suite, job.plan, job.run)).map((one) => attemptOf(job, one)),
 };
 
-/** Returns the scenarios of the component runs of a run number. Those for which the suite has no property are left out. */
+/** Returns the scenarios of the component runs of a run number. */
 export function componentScenariosOf(
   suite: AnySuite,
   plan: Pick<CampaignPlan, "seed" | "profile" | "component">,
@@ -33,8 +33,18 @@ export function componentScenariosOf(
   const settings = suite.componentRuns!;
   const seed = runSeedOf(runSeedOf(plan.seed, run), 0);
   const arbitrary = plan.component === undefined ? settings.arbitrary : settings.components![plan.component]!;
+  return sampleComponentRuns(suite, arbitrary, seed, settings.count(plan.profile));
+}
+
+/** Draws scenarios of component runs. Those for which the suite has no property are left out. */
+export function sampleComponentRuns(
+  suite: AnySuite,
+  arbitrary: Arbitrary<Scenario>,
+  seed: number,
+  count: number,
+): readonly Scenario[] {
   return fc
-    .sample(arbitrary, { seed, numRuns: settings.count(plan.profile), unbiased: true })
+    .sample(arbitrary, { seed, numRuns: count, unbiased: true })
     .map((scenario, i) => ({ ...scenario, suite: suite.name, seed: runSeedOf(seed, i) >>> 0 }))
     .filter((scenario) => applicableProperties(suite, scenario).length > 0);
 }

@@ -7,6 +7,7 @@ import {
   type FoundViolation,
   type NumberedRun,
 } from "../harness/campaign/campaign.ts";
+import { compareRun, type Versions } from "../harness/change/step-comparer.ts";
 import { AUDITED_RUNS, confirmViolation, runAudited } from "../harness/run/audit.ts";
 import { ContractError, errorNameOf, FixError, isEndlessCondition } from "../harness/run/condition-error.ts";
 import { type RunResult, runScenario } from "../harness/run/run.ts";
@@ -18,7 +19,7 @@ import { ALL_NEW, type Attribution, originOf } from "./attributor.ts";
 import { BatchBuilder } from "./batch-builder.ts";
 import { furtherViolations } from "./further-violations.ts";
 import type { ChosenSearch } from "./strategies.ts";
-import type { Attempt, AttemptOutcome, Job } from "./strategy.ts";
+import type { Attempt, AttemptOutcome, AttemptResult, Job } from "./strategy.ts";
 
 export interface PipelineOptions
   extends Partial<Pick<Job, "attributor" | "generate" | "execute" | "goesOn" | "resume">> {
@@ -36,6 +37,10 @@ export interface PipelineOptions
   readonly selfCheck?: boolean;
   /** Reads a clock, for the time that each search takes. */
   readonly nowMs?: () => number;
+  /** For a plan with a change: the versions of the suite whose steps are compared. */
+  readonly versions?: Versions | undefined;
+  /** Set if code coverage is measured, so that only a run of the suite itself counts. */
+  readonly isMeasured?: boolean;
 }
 
 /**
@@ -59,8 +64,17 @@ export function jobOf(suite: AnySuite, plan: CampaignPlan, run: number, options:
     execute = (scenario) => (run < AUDITED_RUNS ? runAudited : runScenario)(suite, scenario, { toleratesSlowness }),
     goesOn = () => true,
     resume = async (work) => work(),
+    versions,
   } = options;
-  return { suite, plan, run, attributor, generate, execute, goesOn, resume };
+  const job = { suite, plan, run, attributor, generate, execute, goesOn, resume };
+  if (versions === undefined) return job;
+  const needsSuite = options.isMeasured === true || (suite.isAudited === true && run < AUDITED_RUNS);
+  // The compared run has instrumented code. It saves the usual run only if it holds, so it never reports a failure.
+  const executeCompared = (scenario: Scenario): AttemptResult => {
+    const { result, effect } = generate(() => compareRun(versions, scenario, { toleratesSlowness }));
+    return { ...(result?.verdict.kind === "holds" && !needsSuite ? result : execute(scenario)), effect };
+  };
+  return { ...job, execute: executeCompared };
 }
 
 /** Makes attempts, confirms their violations, applies known findings, and adds up the results. */
@@ -70,6 +84,7 @@ export class Pipeline {
   readonly #searches: readonly ChosenSearch[];
   readonly #options: PipelineOptions;
   readonly #batch: BatchBuilder;
+  #mainResult: AttemptResult | undefined;
 
   constructor(suite: AnySuite, plan: CampaignPlan, searches: readonly ChosenSearch[], options: PipelineOptions) {
     this.#suite = suite;
@@ -84,8 +99,9 @@ export class Pipeline {
       this.#options.onRun?.(run);
       this.#batch.beginRun(run);
       const job = jobOf(this.#suite, this.#plan, run, this.#options);
+      this.#mainResult = undefined;
       for (const search of this.#searches) {
-        const hasError = yield* this.#makeJob(search, job);
+        const hasError = yield* this.#makeJob(search, { ...job, mainResult: this.#mainResult });
         // The other searches would only repeat an error of the main one.
         if ((hasError && search.row.isMain) || (this.#isStopped() && !this.#options.completesRuns)) break;
       }
@@ -112,8 +128,10 @@ export class Pipeline {
       for (current of search.strategy.attempts(job)) {
         this.#options.onAttempt?.(job.run, search.row, hashes.length);
         const outcome = yield* awaited(current.make());
-        const end = yield* this.#judge(current, outcome, placeOf(search, job, hashes.length));
-        this.#batch.addAttempt(search, outcome);
+        const place = placeOf(search, job, hashes.length);
+        const end = yield* this.#judge(current, outcome, place);
+        this.#batch.addAttempt(search, outcome, place);
+        if (search.row.isMain) this.#mainResult = outcome.result;
         hashes.push(outcome.result.hash);
         events += outcome.result.events;
         current = undefined;

@@ -3,6 +3,7 @@ import type { CampaignPlan } from "../harness/campaign/campaign.ts";
 import { NO_ATTEMPTS, type SearchRow } from "../harness/campaign/search-rows.ts";
 import type { AnySuite } from "../harness/suite/suite.ts";
 import { componentRuns } from "./component-runs.ts";
+import { directedComponentRuns, directedRuns } from "./directed.ts";
 import { exhaustive } from "./exhaustive.ts";
 import { rounds } from "./rounds.ts";
 import { smallWorlds } from "./small-worlds.ts";
@@ -21,6 +22,12 @@ export const STRATEGIES: readonly Strategy[] = [
   smallWorlds,
 ];
 
+/** The searches of a campaign with a change. Directed runs vary the generated run, so they follow it at once. */
+const WITH_CHANGE: readonly Strategy[] = [
+  directedComponentRuns,
+  ...STRATEGIES.flatMap((strategy) => (strategy === timedRuns ? [strategy, directedRuns] : strategy)),
+];
+
 /** A search of a campaign, and its row before any attempt. */
 export interface ChosenSearch {
   readonly strategy: Strategy;
@@ -29,7 +36,7 @@ export interface ChosenSearch {
 
 /** Returns the searches of a campaign, including those that it omits for a reason. */
 export function searchesOf(suite: AnySuite, plan: CampaignPlan): readonly ChosenSearch[] {
-  return STRATEGIES.flatMap((strategy) => {
+  return (plan.change === undefined ? STRATEGIES : WITH_CHANGE).flatMap((strategy) => {
     const { name, noun } = strategy;
     const role = strategy.roleIn(suite, plan);
     // `verify` and the trial of a stored scenario make only their main search.

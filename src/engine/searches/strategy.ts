@@ -1,5 +1,6 @@
 /** The interface of a search. A campaign knows its searches only through it. */
 import type { BatchResult, CampaignPlan, RunTotals } from "../harness/campaign/campaign.ts";
+import type { RunEffect } from "../harness/change/effect.ts";
 import type { RunResult } from "../harness/run/run.ts";
 import type { Scenario } from "../harness/suite/scenario.ts";
 import type { AnySuite } from "../harness/suite/suite.ts";
@@ -45,7 +46,9 @@ export interface Job {
    */
   generate<T>(this: void, work: (suite: AnySuite) => T): T;
   /** Runs a scenario of the suite under test. */
-  execute(this: void, scenario: Scenario): RunResult;
+  execute(this: void, scenario: Scenario): AttemptResult;
+  /** The result of the main search for this run number, once that has been made. */
+  readonly mainResult?: AttemptResult | undefined;
   /** Shows that a long attempt makes progress, with its number of states if it has any. Returns false when the time is up. */
   goesOn(this: void, states?: number): boolean;
   /** Calls a function that runs scenarios after an `await`; see `Suite.hasAsyncClients`. */
@@ -59,8 +62,13 @@ export interface Attempt {
   make(): AttemptOutcome | Promise<AttemptOutcome>;
 }
 
+export interface AttemptResult extends RunResult {
+  /** In a campaign with a change: its effect on a run of {@link Job.execute}. */
+  readonly effect?: RunEffect;
+}
+
 export interface AttemptOutcome {
-  readonly result: RunResult;
+  readonly result: AttemptResult;
   /** For an attempt without a scenario: returns one that repeats it, or its counterexample. */
   readonly scenario?: () => Scenario;
   /** Set if the search has confirmed its verdict itself, and has ruled out known findings. It is the confirming run. */

@@ -25,8 +25,10 @@ import { changedDependency, installedFolders, ownPath, planLinks } from "./packa
 export interface Base {
   /** The base as results record it. */
   readonly label: NonNullable<CampaignResult["base"]>;
+  /** Null for a folder. */
+  readonly revision: Revision | null;
   /**
-   * Makes the files of the base available. Call it only when there is a violation.
+   * Makes the files of the base available. That takes seconds for a revision.
    *
    * @throws Error if the base cannot stand for the code before the change
    */
@@ -60,6 +62,7 @@ export function findBase(name: string, option: string): Base {
     const revision = resolveRevision(name, option);
     return {
       label: { name, commit: revision.commit },
+      revision,
       files: () => filesOfRevision(revision, current),
       unchangedFiles: () => (containsHead(revision) ? filesOfRevision(resolveRevision("HEAD", option), current) : null),
     };
@@ -76,7 +79,7 @@ export function findBase(name: string, option: string): Base {
       ? null
       : files();
   };
-  return { label: { name, commit: null }, files, unchangedFiles };
+  return { label: { name, commit: null }, revision: null, files, unchangedFiles };
 }
 
 /**

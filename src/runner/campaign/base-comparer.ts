@@ -12,6 +12,7 @@ import {
   type Outcome,
   quote,
 } from "../../engine/harness/campaign/comparison.ts";
+import type { ChangePlan } from "../../engine/harness/change/effect.ts";
 import { encodeVariant, type RealComponents, realOf } from "../../engine/harness/edits/variant.ts";
 import type { SuiteResult } from "../../engine/harness/results/result.ts";
 import { varyScenario } from "../../engine/harness/shrinking/variations.ts";
@@ -39,19 +40,25 @@ interface LoadedBase {
   readonly properties: SuiteResult["properties"];
 }
 
-/** Starts the base at the first violation. Any error makes the violation new, with the error as the reason. */
+/**
+ * Starts the process of the base when a violation first needs it. Any error makes the violation new, with the error as
+ * the reason.
+ */
 export class BaseComparer {
   readonly #base: Base;
   readonly #context: RunContext;
   readonly #suite: AnySuite;
   readonly #plan: CampaignPlan;
+  readonly #wholeBase: ChangePlan | undefined;
   #child: BaseProcess | undefined;
   #loading: Promise<LoadedBase> | undefined;
   #soundness: Promise<void> | undefined;
   /** The latest `system` without its defaults. All scenarios of a user's machine have the same one. */
   #latestSystem: { readonly key: string; readonly system: unknown } | undefined;
 
-  constructor(base: Base, context: RunContext, suite: AnySuite, plan: CampaignPlan) {
+  /** @param wholeBase the sources with which a worker can load the base, if no others have changed */
+  constructor(base: Base, context: RunContext, suite: AnySuite, plan: CampaignPlan, wholeBase?: ChangePlan) {
+    this.#wholeBase = wholeBase;
     this.#base = base;
     this.#context = context;
     this.#suite = suite;
@@ -79,22 +86,16 @@ export class BaseComparer {
 
   async #compare(found: ComparedRun, file: string | undefined): Promise<Comparison> {
     const { progress, runSecondsMax, signal } = this.#context;
-    this.#loading ??= this.#load();
-    const { files, child, properties } = await this.#loading;
     const { property } = found.violation;
-    const [now, before] = [this.#suite.properties, properties].map((list) => list.find(({ id }) => id === property));
-    if (now !== undefined && before === undefined) return newBecause("The base does not have this property.");
-    if (now?.kind !== before?.kind || now?.source !== before?.source)
-      return newBecause("The kind or the source of this property has changed since the base.");
-    if (file !== undefined) {
-      const counterpart = files.counterpartOf(file);
-      if (counterpart === null) return newBecause("The base does not have this scenario file.");
-      if ((await child.ask("digest", counterpart)) !== scenarioDigest(this.#suite, found.scenario))
-        return newBecause("The scenario of this file has changed since the base.");
-    }
+    const holdsAtOnce = await this.#holdsInWorker(found.scenario, property);
+    const obstacle = holdsAtOnce ? null : await this.#findObstacle(found, file);
+    if (obstacle !== null) return obstacle;
     const started = performance.now();
     const versions = {
-      runAtBase: this.#baseRunnerFor(found.scenario, child),
+      runAtBase: async (scenario: Scenario): Promise<Outcome> =>
+        (scenario === found.scenario ? holdsAtOnce : await this.#holdsInWorker(scenario, property))
+          ? { kind: "holds" }
+          : this.#baseRunnerFor(found.scenario, (await this.#loaded()).child)(scenario),
       runWithChange: (scenario: Scenario) => this.#runWithChange(scenario),
       goesOn: (made: number) => {
         progress.update(`comparing ${property} with the base, ${pluralize(made, "variation")}`);
@@ -103,9 +104,43 @@ export class BaseComparer {
     };
     const comparison = await compareWithBase(found, versions, file === undefined);
     if (!comparison.isPreexisting) return comparison;
+    const laterObstacle = holdsAtOnce ? await this.#findObstacle(found, file) : null;
+    if (laterObstacle !== null) return laterObstacle;
+    const { files, child } = await this.#loaded();
     this.#soundness ??= this.#checkSoundness(found.scenario, files, child);
     await this.#soundness;
     return comparison;
+  }
+
+  /**
+   * Runs a scenario with the base's sources in a worker, which saves the seconds that the base's process needs to start.
+   * Only that process can show that the base fails, and so excuse a violation.
+   */
+  async #holdsInWorker(scenario: Scenario, property: string): Promise<boolean> {
+    const { pool, runSecondsMax } = this.#context;
+    if (this.#wholeBase === undefined) return false;
+    const task = { suite: this.#suite.name, change: this.#wholeBase, scenario, property };
+    return pool.run("holdsAtBase", task, timeLimit(runSecondsMax)).catch(() => false);
+  }
+
+  /** Returns the reason why the base cannot have this violation, or null. */
+  async #findObstacle(found: ComparedRun, file: string | undefined): Promise<Comparison | null> {
+    const { files, child, properties } = await this.#loaded();
+    const { property } = found.violation;
+    const [now, before] = [this.#suite.properties, properties].map((list) => list.find(({ id }) => id === property));
+    if (now !== undefined && before === undefined) return newBecause("The base does not have this property.");
+    if (now?.kind !== before?.kind || now?.source !== before?.source)
+      return newBecause("The kind or the source of this property has changed since the base.");
+    if (file === undefined) return null;
+    const counterpart = files.counterpartOf(file);
+    if (counterpart === null) return newBecause("The base does not have this scenario file.");
+    const isSame = (await child.ask("digest", counterpart)) === scenarioDigest(this.#suite, found.scenario);
+    return isSame ? null : newBecause("The scenario of this file has changed since the base.");
+  }
+
+  #loaded(): Promise<LoadedBase> {
+    this.#loading ??= this.#load();
+    return this.#loading;
   }
 
   async #load(): Promise<LoadedBase> {

@@ -4,6 +4,7 @@ import {
   BatchCollector,
   type BatchResult,
   type CampaignPlan,
+  type FoundViolation,
   joinBatches,
   RUNS_UNBOUNDED,
   runCount,
@@ -25,11 +26,17 @@ export interface CampaignOptions extends BatchOptions {
   readonly secondsMax: number;
   /** The signal that is aborted when the user interrupts the command. */
   readonly signal: AbortSignal;
-  /** Removes the violations that do not count from a batch, before the campaign sees it. */
-  readonly screen?: ((batch: BatchResult) => Promise<BatchResult>) | undefined;
+  readonly screen?: Screen | undefined;
   readonly interleaved?: InterleavedWork;
   /** Called for each batch when it is done. */
   readonly onBatch?: (batch: BatchResult, tally: BatchCollector) => void;
+}
+
+/** Decides which violations count, before the campaign sees them. */
+export interface Screen {
+  isNew(found: FoundViolation): Promise<boolean>;
+  /** Returns a batch without the violations that do not count, and records those. */
+  screenBatch(batch: BatchResult): Promise<BatchResult>;
 }
 
 /** Other work that alternates with the first runs of a campaign. */
@@ -161,9 +168,12 @@ async function makeScreened(
   if (screen === undefined) return runner.make(runs, giveUp);
   const parts: BatchResult[] = [];
   for (let left = runs; left.length > 0; ) {
-    const made = await runner.make(left, giveUp);
+    // A new violation needs none of the later attempts of its run. After any other, the batch is made again with them.
+    let made = await runner.make(left, giveUp, bail);
+    const [first] = made?.violations ?? [];
+    if (bail && first !== undefined && !(await screen.isNew(first))) made = await runner.make(left, giveUp);
     if (made === null) break;
-    parts.push(await screen(made));
+    parts.push(await screen.screenBatch(made));
     if (!bail || made.violations.length === 0 || parts.at(-1)!.violations.length > 0) break;
     left = left.filter((run) => run > made.violations.at(-1)!.run);
   }

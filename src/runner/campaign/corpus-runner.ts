@@ -33,7 +33,9 @@ export interface KnownFile {
 
 interface JudgedRun extends CorpusRun {
   /** The way in which the run differs from what its file expects. */
-  readonly mismatch: Mismatch | "pre-existing" | null;
+  readonly mismatch: Mismatch | null;
+  /** Whether the base has that mismatch too. */
+  readonly isPreexisting: boolean;
 }
 
 export class CorpusRunner {
@@ -46,8 +48,8 @@ export class CorpusRunner {
 
   constructor(run: SuiteRun, entries: readonly CorpusEntry[]) {
     const runs = runCount(run.plan);
-    // With --bail, the work after the first violation is discarded. Coverage, a base and a queue cannot do that for files.
-    const mustKeepOrder = run.bail && (run.coverage ?? run.base ?? run.work.threads) !== undefined;
+    // With --bail, the work after the first violation is discarded. Coverage and a queue cannot do that for files.
+    const mustKeepOrder = run.bail && (run.coverage ?? run.work.threads) !== undefined;
     const isSmall = entries.length < SMALL_SHARE * (run.suite.profiles["quick"] ?? run.plan.profile).runs;
     const interleaves = runs > 0 && !mustKeepOrder && !isSmall;
     const isLater = (entry: CorpusEntry) =>
@@ -93,7 +95,7 @@ export class CorpusRunner {
 
   /** Gives the failing files to the collector of violations, and returns the other results, in the order of the files. */
   finish() {
-    const { plan, commands, collector } = this.#run;
+    const { plan, commands, collector, triage } = this.#run;
     const totals = emptyTotals();
     const unknown: SuiteResult["unknown"][number][] = [];
     const faults: CampaignResult["faults"][number][] = [];
@@ -116,11 +118,10 @@ export class CorpusRunner {
           });
         continue;
       }
-      const { entry, result, findings, mismatch } = answer;
+      const { entry, result, findings, mismatch, isPreexisting } = answer;
       const { verdict, hash } = result;
       addRun(totals, result);
-      if (mismatch === "pre-existing") continue;
-      if (mismatch !== null) collector.addFile(entry, mismatch, result);
+      if (mismatch !== null) (isPreexisting ? triage! : collector).addFile(entry, mismatch, result);
       else if (verdict.kind === "unknown") {
         const replay = commands.forEntry(entry, hash);
         unknown.push({ run: null, reason: `${entry.file}: ${verdict.reason}`, ...(replay !== null && { replay }) });
@@ -166,10 +167,12 @@ export class CorpusRunner {
       if (answer instanceof Error || answer === null) continue;
       const { entry, result, findings } = answer;
       const mismatch = mismatchOf(entry, result, findings);
-      const counted = mismatch && triage ? await triage.screenFile(entry, mismatch, result) : mismatch;
-      this.#answers.set(entries[i]!, { ...answer, mismatch: mismatch && (counted ?? "pre-existing") });
-      if (counted === null) continue;
-      progress.say(`✗ ${counted.property}: ${counted.explanation}  (${entry.file})`);
+      const comparison = mismatch && (await triage?.compareFile(entry, mismatch, result));
+      const isPreexisting = comparison?.isPreexisting === true;
+      const compared = comparison ? { ...mismatch, comparison: comparison.reason } : mismatch;
+      this.#answers.set(entries[i]!, { ...answer, mismatch: compared, isPreexisting });
+      if (mismatch === null || isPreexisting) continue;
+      progress.say(`✗ ${mismatch.property}: ${mismatch.explanation}  (${entry.file})`);
       hasFailed = true;
     }
     return hasFailed;

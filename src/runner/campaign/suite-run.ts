@@ -36,6 +36,7 @@ import {
   RUNS_UNBOUNDED,
   type StopReason,
 } from "./batches.ts";
+import type { PlannedChange } from "./change.ts";
 import { CorpusRunner, type KnownFile } from "./corpus-runner.ts";
 import type { CoverageMeter } from "./coverage.ts";
 import { SearchProgress } from "./search-progress.ts";
@@ -81,6 +82,8 @@ export interface RunContext extends Session {
   readonly coverage?: CoverageMeter | undefined;
   /** The revision before the change. A violation that it has too is pre-existing, and does not fail the campaign. */
   readonly base?: Base | undefined;
+  /** Whether to compare steps with the base, and to direct attempts at the change. Tests only compare violations. */
+  readonly measuresChange?: boolean;
 }
 
 /** The maximum number of undecided runs, of their reasons, and of errors per suite that get a replay command. */
@@ -101,17 +104,26 @@ export interface SuiteOutcome {
 export async function runSuite(
   context: RunContext,
   suite: AnySuite,
-  plan: CampaignPlan,
+  given: CampaignPlan,
   entries: readonly CorpusEntry[],
   unreadable: readonly string[] = [],
   scope: Scope = {},
 ): Promise<SuiteOutcome> {
-  const { modules, base } = context;
+  const { modules, base, measuresChange } = context;
+  const change =
+    base && measuresChange && given.runs > 0
+      ? await (await import("./change.ts")).planChange(base, context, suite, given)
+      : undefined;
+  const plan = change?.plan === undefined ? given : { ...given, change: change.plan };
   const commands = new ReplayCommands(suite, { ...context.replay, modules, component: plan.component });
   const collector = new ViolationCollector(context, suite, commands);
-  const triage = base && new (await import("./triage.ts")).Triage(base, context, suite, plan, commands);
+  const triage = base && new (await import("./triage.ts")).Triage(base, context, suite, plan, commands, change);
   try {
-    return await runPhases({ ...context, suite, plan, commands, collector, triage, scope }, entries, unreadable);
+    return await runPhases(
+      { ...context, suite, plan, commands, collector, triage, change, scope },
+      entries,
+      unreadable,
+    );
   } finally {
     await triage?.close();
   }
@@ -159,6 +171,11 @@ async function runPhases(
         return {};
       })
     : {};
+  // After a violation, --bail asks for the report without delay.
+  const shrinksStep = context.shrink && stoppedBy !== "bail";
+  const change =
+    run.change &&
+    (await (await import("./change.ts")).changeResultOf(run, run.change, tally.sums.changeTally, shrinksStep));
   // A report must not list a property as passed if no search has checked it.
   const checked = checkedPropertiesOf(suite, plan)?.concat(violations.map(({ property }) => property));
   const properties = suite.properties.filter(({ id }) => checked?.includes(id) ?? true);
@@ -171,6 +188,7 @@ async function runPhases(
     plannedRuns: plan.runs === RUNS_UNBOUNDED ? null : plan.runs,
     violations,
     ...(await triage?.finish()),
+    ...(change && { change }),
     wallSeconds,
     mended: corpus.fixed,
     unknown: [...unreadable.map((reason) => ({ run: null, reason, isDropped: true })), ...corpus.unknown],
@@ -198,6 +216,7 @@ export interface SuiteRun extends RunContext {
   readonly commands: ReplayCommands;
   readonly collector: ViolationCollector;
   readonly triage: Triage | undefined;
+  readonly change: PlannedChange | undefined;
   readonly scope: Scope;
 }
 
@@ -261,8 +280,7 @@ async function runGenerated(run: SuiteRun, files: CorpusRunner): Promise<Campaig
   const untilMs = Number.isFinite(secondsMax) ? Date.now() + secondsMax * 1000 : undefined;
   const ofSearches = searching && { onStates: (number: number, states: number) => searching.update(number, states) };
   const limits = { secondsMax, untilMs, runSecondsMax };
-  const screen = run.triage?.screenBatch.bind(run.triage);
-  const screening = screen && { screen, completesRuns: true };
+  const screening = run.triage && { screen: run.triage, completesRuns: true };
   return work.campaign(plan, {
     bail,
     selfCheck,

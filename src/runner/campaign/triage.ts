@@ -20,6 +20,8 @@ import { foundRunOf } from "../failure-files.ts";
 import { type CorpusEntry, isInSearchCorpus, type Mismatch, scenarioOfEntry } from "../loader/corpus.ts";
 import type { ReplayCommands } from "../replay/command.ts";
 import { BaseComparer } from "./base-comparer.ts";
+import type { Screen } from "./batches.ts";
+import type { PlannedChange } from "./change.ts";
 import type { RunContext } from "./suite-run.ts";
 import { ViolationCollector } from "./violations.ts";
 
@@ -27,7 +29,7 @@ import { ViolationCollector } from "./violations.ts";
  * Compares every violating run with the base, before the campaign groups violations by cause or stops at one. So a
  * pre-existing violation never stands in for a new one.
  */
-export class Triage {
+export class Triage implements Screen {
   readonly #context: RunContext;
   readonly #suite: AnySuite;
   readonly #plan: CampaignPlan;
@@ -39,24 +41,40 @@ export class Triage {
   /** For each property, the lowest run with a new violation of each cause. */
   readonly #newRuns = new Map<string, Map<string, number>>();
   readonly #announced = new Set<string>();
+  /** The comparisons that {@link isNew} has made, until their batches are screened. */
+  readonly #early = new Map<string, Comparison>();
   /** Settles when the latest comparison has ended. The base makes one run at a time. */
   #latest: Promise<unknown> = Promise.resolve();
 
-  constructor(base: Base, context: RunContext, suite: AnySuite, plan: CampaignPlan, commands: ReplayCommands) {
+  constructor(
+    base: Base,
+    context: RunContext,
+    suite: AnySuite,
+    plan: CampaignPlan,
+    commands: ReplayCommands,
+    change: PlannedChange | undefined,
+  ) {
     this.#context = context;
     this.#suite = suite;
     this.#plan = plan;
-    this.#comparer = new BaseComparer(base, context, suite, plan);
+    this.#comparer = new BaseComparer(base, context, suite, plan, change?.isWholeBase ? change.plan : undefined);
     // Do not save these in `failures`, where later campaigns would run them first.
     const failures = join(context.reports, "pre-existing");
     this.#collector = new ViolationCollector({ ...context, failures }, suite, commands);
   }
 
-  /** Returns a batch with only its new violations. */
+  async isNew(found: FoundViolation): Promise<boolean> {
+    const comparison = this.#settled(found) ?? (await this.#compare(found));
+    this.#early.set(keyOf(found), comparison);
+    return !comparison.isPreexisting;
+  }
+
   async screenBatch(batch: BatchResult): Promise<BatchResult> {
     const violations: FoundViolation[] = [];
     for (const found of batch.violations) {
-      const { isPreexisting, reason } = this.#settled(found) ?? (await this.#compare(found));
+      const { isPreexisting, reason } =
+        this.#early.get(keyOf(found)) ?? this.#settled(found) ?? (await this.#compare(found));
+      this.#early.delete(keyOf(found));
       const compared = { ...found, comparison: reason };
       if (isPreexisting) {
         this.#announce(found, describeRun(found));
@@ -76,20 +94,23 @@ export class Triage {
     return { ...batch, violations };
   }
 
-  /** Returns the mismatch of a corpus file with the reason why it is new, or null if it is pre-existing. */
-  async screenFile(entry: CorpusEntry, mismatch: Mismatch, result: RunResult): Promise<Mismatch | null> {
+  /** Compares the mismatch of a corpus file with the base. */
+  async compareFile(entry: CorpusEntry, mismatch: Mismatch, result: RunResult): Promise<Comparison> {
     const { verdict, hash, events } = result;
     if (verdict.kind !== "violated" || verdict.violation.property !== mismatch.property)
-      return { ...mismatch, comparison: "The expectations of scenario files are not compared with the base." };
+      return newBecause("The expectations of scenario files are not compared with the base.");
     if (entry.kind === "scenario" && entry.variesTest === true)
-      return { ...mismatch, comparison: "The variations of regression tests are not compared with the base." };
+      return newBecause("The variations of regression tests are not compared with the base.");
     const found = { scenario: scenarioOfEntry(entry), violation: verdict.violation, hash, events };
     const isTest = entry.kind === "scenario" && !isInSearchCorpus(entry);
-    const { isPreexisting, reason } = await this.#compare(found, isTest ? entry.file : undefined);
-    if (!isPreexisting) return { ...mismatch, comparison: reason };
-    this.#announce(found, entry.file);
-    this.#collector.addFile(entry, { ...mismatch, comparison: reason }, result);
-    return null;
+    const comparison = await this.#compare(found, isTest ? entry.file : undefined);
+    if (comparison.isPreexisting) this.#announce(found, entry.file);
+    return comparison;
+  }
+
+  /** Records a corpus file whose mismatch is pre-existing. */
+  addFile(entry: CorpusEntry, mismatch: Mismatch, result: RunResult): void {
+    this.#collector.addFile(entry, mismatch, result);
   }
 
   /** Shrinks and saves the pre-existing violations, and returns their part of the suite's result. */
@@ -127,4 +148,8 @@ export class Triage {
     this.#announced.add(violation.property);
     this.#context.progress.say(`Pre-existing: ${violation.property}, ${where}: ${violation.explanation}`);
   }
+}
+
+function keyOf(found: FoundViolation): string {
+  return `${describeRun(found)} ${found.hash}`;
 }

@@ -1,9 +1,8 @@
-import type { ParserPlugin } from "@babel/parser";
 import type { FileCoverage } from "../../engine/harness/results/code-coverage.ts";
 import { COUNTERS_GLOBAL } from "../../instrumentation/counters.ts";
 import { applyInsertions, sourceMapComment } from "../../instrumentation/insertions.ts";
 import { sourceMapOf } from "../../instrumentation/source-map.ts";
-import { parseSyntax, type SyntaxTree } from "../../instrumentation/syntax.ts";
+import { parseSource, type SyntaxTree } from "../../instrumentation/syntax.ts";
 import { type Probes, placeProbes } from "./probes.ts";
 import { hashSource, type SourceFile } from "./sources.ts";
 
@@ -53,12 +52,8 @@ function probesOf(file: SourceFile, source: string): Probes {
  * @throws SyntaxError that names the file
  */
 export function analyzeSource({ origin, path }: SourceFile, source: string) {
-  const plugins: ParserPlugin[] = ["decorators", "decoratorAutoAccessors", "deprecatedImportAssert"];
-  if (/\.[cm]?tsx?$/.test(path)) plugins.push("typescript");
-  // Do not enable JSX in .ts files, where `<T>value` is a type assertion.
-  if (!/\.[cm]?ts$/.test(path)) plugins.push("jsx");
   try {
-    const tree = parseSyntax(source, { sourceType: "unambiguous", plugins, allowReturnOutsideFunction: true });
+    const tree = parseSource(path, source);
     const ignoredLines = ignoredLinesOf(source, tree);
     const probes = placeProbes(tree.program, {
       counters: `${GETTER}()`,

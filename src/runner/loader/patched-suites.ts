@@ -11,6 +11,13 @@ import { loadSuites, suiteNamed } from "./suites.ts";
 /** The loaded modules belong to the thread, so the numbers of their editions do too. */
 let lastEdition = 0;
 
+/** A suite that was loaded with other sources for some files. */
+export interface Edition {
+  readonly suite: AnySuite;
+  /** The URLs of those of the files that it imports. */
+  readonly used: readonly string[];
+}
+
 /**
  * Loads and caches a worker's suites, both unchanged and with text edits (patches) applied to their models, such as
  * seeded bugs or fixes. Each variant is loaded when it is first needed.
@@ -18,6 +25,7 @@ let lastEdition = 0;
 export class PatchedSuites {
   readonly #variant: Variant;
   readonly #suites = new Map<string, Promise<AnySuite>>();
+  readonly #editions = new Map<string, Promise<Edition>>();
 
   /** @param modules the user's modules that define suites */
   constructor(modules: readonly string[], real?: Variant["real"]) {
@@ -36,6 +44,23 @@ export class PatchedSuites {
     return this.#suites.get(key)!;
   }
 
+  /**
+   * The suite of that name, with whole files replaced. It need not use them, and they need not exist on disk.
+   *
+   * @param id identifies the sources
+   * @param sources the sources by the URLs of their files
+   */
+  edition(name: string, id: string, sources: Readonly<Record<string, string>>): Promise<Edition> {
+    const load = async () => {
+      await this.suite(name);
+      const { suites, unused } = await loadEdition(this.#variant, [name], sources);
+      return { suite: suiteNamed(suites, name), used: Object.keys(sources).filter((url) => !unused.includes(url)) };
+    };
+    const key = JSON.stringify([name, id]);
+    if (!this.#editions.has(key)) this.#editions.set(key, load());
+    return this.#editions.get(key)!;
+  }
+
   async #load(name: string, patches: readonly Patch[]): Promise<AnySuite> {
     // The edited suite shares modules with the original, which has to be loaded first.
     if (patches.length > 0) await this.suite(name);
@@ -51,20 +76,25 @@ export class PatchedSuites {
  * @throws Error when a patch does not apply, or edits a file that the suites do not use
  */
 export async function loadVariant(variant: Variant, names: readonly string[] = []): Promise<readonly AnySuite[]> {
-  const { modules, patches = [] } = variant;
-  const load = async (query: string) => {
-    const suites = await loadSuites(modules, names, query);
-    return Promise.all(suites.map((suite) => applyRealComponents(suite, variant, query)));
-  };
-  if (patches.length === 0) return load("");
-  const version = String(++lastEdition);
-  await prepareEdition(version, Object.fromEntries(await modulesWith(patches)));
-  const suites = await load(`?edits=${version}`);
-  const unused = await unusedEdits(version);
+  const { patches = [] } = variant;
+  if (patches.length === 0) return loadWithQuery(variant, names, "");
+  const { suites, unused } = await loadEdition(variant, names, Object.fromEntries(await modulesWith(patches)));
   if (unused.length === 0) return suites;
   throw new Error(
     `${patches.map((patch) => patch.name).join(", ")}: edits files that suite ${names.join(", ")} does not use: ${unused.join(", ")}`,
   );
+}
+
+async function loadEdition(variant: Variant, names: readonly string[], sources: Readonly<Record<string, string>>) {
+  const version = String(++lastEdition);
+  await prepareEdition(version, sources);
+  const suites = await loadWithQuery(variant, names, `?edits=${version}`);
+  return { suites, unused: await unusedEdits(version) };
+}
+
+async function loadWithQuery(variant: Variant, names: readonly string[], query: string): Promise<readonly AnySuite[]> {
+  const suites = await loadSuites(variant.modules, names, query);
+  return Promise.all(suites.map((suite) => applyRealComponents(suite, variant, query)));
 }
 
 /** The code of the modules that patches edit, by the URL that they are loaded from. In a checkout, it is TypeScript. */

@@ -11,10 +11,11 @@ import { COUNTERS_GLOBAL, type FileHits } from "../../instrumentation/counters.t
 import { instrumentForCoverage } from "../coverage/instrument.ts";
 import { hashSource, type SourceFile } from "../coverage/sources.ts";
 import { endlessLoops } from "../tasks/mutant.ts";
+import { withLoopLimits } from "./loop-limits.ts";
 import { mutantsOf, sampleOf } from "./mutants.ts";
 import { retryCommandOf } from "./mutate.ts";
 import { definesProperties } from "./mutators.ts";
-import { mutatedSource, renderBugFile, withLoopLimits } from "./patches.ts";
+import { mutatedSource, renderBugFile } from "./patches.ts";
 import { Reach } from "./reach.ts";
 
 const FILE: SourceFile = { origin: "seatrial", path: "models/a.ts", file: "/models/a.ts" };

@@ -4,11 +4,7 @@ import { stringify } from "yaml";
 import { applyEdits, type Bug, type Edit, EditError, type Patch } from "../../engine/harness/edits/bugs.ts";
 import type { Mutant } from "../../engine/harness/results/mutation.ts";
 import { describeChange, placeOf } from "../../engine/reporters/mutation/text.ts";
-import { applyInsertions, type Insertion } from "../../instrumentation/insertions.ts";
-import { childrenOf, LOOPS, type SyntaxNode } from "../../instrumentation/syntax.ts";
-import { analyzeSource } from "../coverage/instrument.ts";
-import type { SourceFile } from "../coverage/sources.ts";
-import { END_LOOP } from "../tasks/mutant.ts";
+import { withLoopLimits } from "./loop-limits.ts";
 import type { PlannedMutant } from "./mutants.ts";
 
 export function mutatedSource({ file: { source }, start, end, replacement }: Mutant): string {
@@ -51,36 +47,6 @@ export function emptyPatchOf({ file }: PlannedMutant): Patch {
 
 function replacing({ file, source }: PlannedMutant["file"], name: string, replace: string): Patch {
   return { name, edits: [{ file: pathToFileURL(file).href, find: source, replace }] };
-}
-
-const ITERATIONS_MAX = 2_000_000;
-
-/**
- * Returns the source with an iteration limit on each loop, so that an endless loop throws. The watchdog would take far
- * longer, and a loop that fills an array can kill the whole process, not just its worker.
- */
-export function withLoopLimits(file: SourceFile, source: string): string {
-  const insertions: Insertion[] = [];
-  const check = `if(++$seatrialIterations>${ITERATIONS_MAX}){${END_LOOP}}`;
-  /**
-   * Inserts the iteration limit into all loops at or below a node.
-   *
-   * @param statement the node including its labels, which must stay directly before a loop
-   */
-  const visit = (node: SyntaxNode, statement: SyntaxNode): void => {
-    const isLoop = LOOPS.has(node.type);
-    if (isLoop) insertions.push({ offset: statement.start, text: "{let $seatrialIterations=0;" });
-    for (const child of childrenOf(node)) {
-      const isBody = isLoop && child === node.body;
-      if (isBody) insertions.push({ offset: child.start, text: `{${check}` });
-      visit(child, node.type === "LabeledStatement" ? statement : child);
-      if (isBody) insertions.push({ offset: child.end, text: "}" });
-    }
-    if (isLoop) insertions.push({ offset: node.end, text: "}" });
-  };
-  const { program } = analyzeSource(file, source);
-  visit(program, program);
-  return applyInsertions(source, insertions).code;
 }
 
 /** Renders a mutant as the file of a seeded bug. */

@@ -19,7 +19,7 @@ import type { Counterexample, SmallWorld } from "../../engine/harness/suite/smal
 import type { AnySuite } from "../../engine/harness/suite/suite.ts";
 import type { Attribution, Attributor } from "../../engine/searches/attributor.ts";
 import type { Job } from "../../engine/searches/strategy.ts";
-import type { PatchedSuites } from "../loader/patched-suites.ts";
+import type { Edition, PatchedSuites } from "../loader/patched-suites.ts";
 import { withOnlyProperties } from "../loader/suites.ts";
 import { outsidePromiseJobs } from "../outside-promises.ts";
 import { redactorFor } from "./redaction.ts";
@@ -46,6 +46,9 @@ export interface PatchedBug {
 
 export type { Attribution };
 
+/** Only the loader of a worker can replace files. */
+type SuiteLoader = Pick<PatchedSuites, "suite"> & Partial<Pick<PatchedSuites, "edition">>;
+
 /**
  * The minimum number of known findings that might explain a violation at which it pays to first determine which of
  * their fixes change the run at all. With fewer, running the scenario once with each fix is cheaper.
@@ -56,17 +59,12 @@ const COMPARED_FIXES_MIN = 3;
 export class ViolationAttributor implements Attributor {
   /** The runs that it has made so far. */
   cost = { executions: 0, events: 0 };
-  readonly #patched: Pick<PatchedSuites, "suite">;
+  readonly #patched: SuiteLoader;
   readonly #suite: string;
   readonly #findings: readonly PatchedFinding[];
   readonly #bug: PatchedBug | null;
 
-  constructor(
-    patched: Pick<PatchedSuites, "suite">,
-    suite: string,
-    findings: readonly PatchedFinding[],
-    bug: PatchedBug | null,
-  ) {
+  constructor(patched: SuiteLoader, suite: string, findings: readonly PatchedFinding[], bug: PatchedBug | null) {
     this.#patched = patched;
     this.#suite = suite;
     this.#findings = findings.filter(({ suites }) => suites.includes(suite));
@@ -82,6 +80,12 @@ export class ViolationAttributor implements Attributor {
   async generator(): Promise<Job["generate"]> {
     const suite = await this.suite();
     return (work) => work(suite);
+  }
+
+  /** Returns the suite with other sources for some files; see {@link PatchedSuites.edition}. */
+  async edition(id: string, sources: Readonly<Record<string, string>>): Promise<Edition> {
+    if (this.#patched.edition === undefined) throw new Error("a test cannot load a second version of its simulation");
+    return this.#patched.edition(this.#suite, id, sources);
   }
 
   /** The suite without the seeded bug. */

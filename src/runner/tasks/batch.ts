@@ -8,9 +8,11 @@ import { runAttributedBatch } from "../../engine/searches/batch.ts";
 import { jobOf, type PipelineOptions } from "../../engine/searches/pipeline.ts";
 import { searchesOf } from "../../engine/searches/strategies.ts";
 import type { Job, Strategy } from "../../engine/searches/strategy.ts";
+import { isCounting } from "../../instrumentation/counters.ts";
 import { outsidePromiseJobs } from "../outside-promises.ts";
 import { writeActivity } from "./activity.ts";
 import type { PatchedBug, ViolationAttributor } from "./attribution.ts";
+import { loadVersions } from "./change.ts";
 import { redactBatch } from "./redaction.ts";
 
 export interface PlanTask {
@@ -69,6 +71,10 @@ export async function performBatch(
     return selfCheck || Date.now() < untilMs + SLOW_RUN_OVERTIME_MS;
   };
   const generate = await attributor.generator();
+  const ofChange = plan.change && {
+    versions: (await loadVersions(plan.change, attributor)).versions,
+    isMeasured: isCounting(),
+  };
   const hooks = { attributor, generate, onRun, goesOn, resume: resumerOf(suite), nowMs: () => performance.now() };
   const searches = generate((own) => searchesOf(own, plan)).map(({ strategy, row }) => ({
     strategy: task.wrap?.(strategy) ?? strategy,
@@ -82,7 +88,7 @@ export async function performBatch(
     suite,
     plan,
     runs,
-    { ...hooks, onAttempt, toleratesSlowness, stopAtViolation, completesRuns, selfCheck },
+    { ...hooks, ...ofChange, onAttempt, toleratesSlowness, stopAtViolation, completesRuns, selfCheck },
     searches,
   ).finally(() => suite.useSharedCache?.(null));
   return outsidePromiseJobs(suite, () => redactBatch(suite, plan, batch));

@@ -19,6 +19,7 @@ import type { ProbePlan } from "../probes/plan.ts";
 import { probeConditions } from "../probes/probe.ts";
 import { type PatchedBug, ViolationAttributor } from "./attribution.ts";
 import { type BatchTask, type PlanTask, performBatch, scenarioOfAttempt } from "./batch.ts";
+import { describeStep, holdsAtBase, surveyChange } from "./change.ts";
 import { compareOutputs, isKill, runMutant, runOriginal } from "./mutant.ts";
 import type { RecheckTask } from "./recheck.ts";
 import { recordForPage } from "./recorded.ts";
@@ -131,6 +132,9 @@ const PERFORMERS = {
   runOriginal,
   isKill,
   compareOutputs,
+  surveyChange,
+  describeStep,
+  holdsAtBase,
 };
 
 export type SuiteTasks = {

@@ -13,8 +13,12 @@ export interface BatchRunner {
   readonly places: number;
   /** The number of runs in each batch, or null to adapt it so that a batch takes a fraction of a second. */
   readonly batchRuns: number | null;
-  /** Executes the runs with these numbers, given in ascending order. Returns null if `giveUp` is aborted first. */
-  make(runs: readonly number[], giveUp: AbortSignal): Promise<BatchResult | null>;
+  /**
+   * Executes the runs with these numbers, given in ascending order. Returns null if `giveUp` is aborted first.
+   *
+   * @param mayCutRun whether a violation may cut its run short, despite `completesRuns`
+   */
+  make(runs: readonly number[], giveUp: AbortSignal, mayCutRun?: boolean): Promise<BatchResult | null>;
 }
 
 export interface BatchOptions {
@@ -70,7 +74,7 @@ export class LocalBatchRunner implements BatchRunner {
   }
 
   /** Executes a batch of runs in a worker. If one run kills the worker, the other runs of the batch are repeated. */
-  async make(runs: readonly number[], giveUp: AbortSignal): Promise<BatchResult | null> {
+  async make(runs: readonly number[], giveUp: AbortSignal, mayCutRun = false): Promise<BatchResult | null> {
     if (runs.length === 0) return joinBatches([]);
     const { bail, completesRuns, selfCheck, bug, untilMs, cache } = this.#options;
     const progress = new SharedArrayBuffer(12);
@@ -80,7 +84,7 @@ export class LocalBatchRunner implements BatchRunner {
       plan: this.#plan,
       runs,
       stopAtViolation: bail,
-      completesRuns,
+      completesRuns: completesRuns && !mayCutRun,
       selfCheck,
       progress,
       activity: createActivity(),
@@ -97,9 +101,9 @@ export class LocalBatchRunner implements BatchRunner {
       if (giveUp.aborted) return null;
       const at = Math.max(0, runs.indexOf(Atomics.load(current, 0)));
       const death = internalErrorResult(runs[at]!, `the worker died: ${error.message}`, error.name);
-      const before = await this.make(runs.slice(0, at), giveUp);
+      const before = await this.make(runs.slice(0, at), giveUp, mayCutRun);
       if (before === null || (bail && before.violations.length > 0)) return before;
-      const after = await this.make(runs.slice(at + 1), giveUp);
+      const after = await this.make(runs.slice(at + 1), giveUp, mayCutRun);
       return after === null ? null : joinBatches([before, death, after]);
     }
   }

@@ -93,6 +93,10 @@ class MeasuringAttributor extends ViolationAttributor {
     return (work) => this.#meter.uncounted(() => work(suite));
   }
 
+  override edition(...given: Parameters<ViolationAttributor["edition"]>): ReturnType<ViolationAttributor["edition"]> {
+    return this.#meter.skip(() => super.edition(...given));
+  }
+
   override attribute(
     ...found: Parameters<ViolationAttributor["attribute"]>
   ): ReturnType<ViolationAttributor["attribute"]> {

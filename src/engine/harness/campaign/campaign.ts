@@ -1,5 +1,6 @@
 import type { Search, WorldSearch } from "../../explorer/types.ts";
 import { addCounts, sumBy } from "../../simulator/collections.ts";
+import { addChangeTallies, type ChangePlan, type ChangeTally } from "../change/effect.ts";
 import { mergeScenarioPart } from "../edits/bugs.ts";
 import { causeKeyOf, normalizeMessage, placeOf } from "../run/cause.ts";
 import type { RunError } from "../run/condition-error.ts";
@@ -36,6 +37,8 @@ export interface CampaignPlan {
   readonly searches?: readonly string[];
   /** The only component that component runs test. By default, they test all. */
   readonly component?: string;
+  /** With a base revision: the change whose effect the runs measure, and at which further attempts are directed. */
+  readonly change?: ChangePlan;
 }
 
 /** The run count used for a campaign that is limited only by time. */
@@ -111,6 +114,8 @@ export interface RunTotals {
   workloads?: Record<string, number> | undefined;
   /** The totals of each search. The other totals count the attempts of side searches as parts of their runs. */
   bySearch?: readonly SearchRow[] | undefined;
+  /** With a base revision: the effect of the change on the runs. */
+  changeTally?: ChangeTally | undefined;
 }
 
 /** A run of a campaign, or an attempt that a side search has made for it. */
@@ -417,8 +422,12 @@ export function addTotals(
  */
 export function addNotes(
   to: RunTotals,
-  from: Pick<RunTotals, "clients" | "remarks" | "obligations" | "faultPoints" | "workloads" | "bySearch">,
+  from: Pick<
+    RunTotals,
+    "clients" | "remarks" | "obligations" | "faultPoints" | "workloads" | "bySearch" | "changeTally"
+  >,
 ): void {
+  if (from.changeTally !== undefined) to.changeTally = addChangeTallies(to.changeTally, from.changeTally);
   if (from.bySearch !== undefined) to.bySearch = addSearchRows(to.bySearch ?? [], from.bySearch);
   if (from.clients !== undefined) to.clients = addTallies(to.clients, from.clients);
   for (const table of ["remarks", "obligations", "faultPoints", "workloads"] as const) {

@@ -26,6 +26,13 @@ export const AttemptAddressSchema = Schema.Struct({
 /** Identifies an attempt, such as a walk, among those that belong to one run. The run itself has no address. */
 export type AttemptAddress = typeof AttemptAddressSchema.Type;
 
+/** The names of the searches that are directed at a change. Their attempts depend on the base revision. */
+export const DIRECTED_SEARCHES = { components: "directed-component-runs", variations: "directed-runs" } as const;
+
+export function isDirected(search: string | undefined): boolean {
+  return search === DIRECTED_SEARCHES.components || search === DIRECTED_SEARCHES.variations;
+}
+
 /** The totals of a search that has made no attempt. */
 export const NO_ATTEMPTS = { attempts: 0, events: 0, wallSeconds: 0, hash: "0".repeat(16) };
 

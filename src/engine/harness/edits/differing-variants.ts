@@ -4,11 +4,12 @@
  */
 
 import { deepEqual } from "../../../../models/kernel/equality.ts";
-import type { Machine, MachineTypes } from "../../../../models/kernel/index.ts";
+import type { MachineTypes } from "../../../../models/kernel/index.ts";
 import type { ProcessSpec } from "../../simulator/system.ts";
 import { runInSlices } from "../run/run.ts";
 import type { Scenario } from "../suite/scenario.ts";
 import type { AnySuite } from "../suite/suite.ts";
+import { type AnyMachine, intercepted, type MachineCall, makeCall } from "./machine-calls.ts";
 
 /**
  * The number of events whose machine calls are compared in one batch. Batching keeps the code of one variant in the
@@ -16,14 +17,8 @@ import type { AnySuite } from "../suite/suite.ts";
  */
 const SLICE_EVENTS = 2_000;
 
-type AnyMachine = Machine<MachineTypes>;
-
-/**
- * A recorded call of a machine in the run, with its result. The call is repeated on each variant, to compare the
- * results.
- */
-interface Call {
-  readonly make: (machine: AnyMachine) => unknown;
+/** A recorded call of a machine in the run. The call is repeated on each variant, to compare the results. */
+interface Call extends MachineCall {
   readonly result: unknown;
 }
 
@@ -78,27 +73,16 @@ function startAlike(one: readonly ProcessSpec<MachineTypes>[], other: readonly P
 
 /** Wraps a machine so that each of its calls is appended to `calls`, with its result. */
 function recording(machine: AnyMachine, calls: Call[]): AnyMachine {
-  const call = <Result>(make: (machine: AnyMachine) => Result): Result => {
-    const result = make(machine);
-    calls.push({ make, result });
+  return intercepted(machine, (call) => {
+    const result = makeCall(machine, call);
+    calls.push({ name: call.name, given: call.given, result });
     return result;
-  };
-  return {
-    boot: (durable, config, reading) => call((one) => one.boot(durable, config, reading)),
-    step: (state, input) => call((one) => one.step(state, input)),
-    disk: {
-      empty: machine.disk.empty,
-      syncsAtBoot: machine.disk.syncsAtBoot === true,
-      write: (durable, record) => call(({ disk }) => disk.write(durable, record)),
-      pieces: (record) => call(({ disk }) => disk.pieces(record)),
-      ...(machine.disk.file !== undefined && { file: (record: unknown) => call(({ disk }) => disk.file!(record)) }),
-    },
-  };
+  });
 }
 
 function agrees(machine: AnyMachine, calls: readonly Call[]): boolean {
   try {
-    return calls.every(({ make, result }) => deepEqual(make(machine), result));
+    return calls.every((call) => deepEqual(makeCall(machine, call), call.result));
   } catch {
     // Treat an exception as a difference. The full run of the variant will report the error.
     return false;

@@ -4,6 +4,7 @@ import { described, optional, withDefault } from "../../simulator/schema.ts";
 import { AttemptAddressSchema, SearchRowSchema } from "../campaign/search-rows.ts";
 import { FindingEvidence } from "../edits/known-findings.ts";
 import { ClientTallySchema } from "../suite/client-tally.ts";
+import { ChangeSchema } from "./change.ts";
 import { FileCoverageSchema } from "./code-coverage.ts";
 import { RELEASED_FIELDS } from "./released-fields.ts";
 
@@ -222,6 +223,7 @@ const BASE_FIELDS = {
     "With `--base`: the violations that the base has too. They are not in `violations`, and do not fail the campaign.",
   ),
   preexistingRuns: optional(Count, "With `--base`: how many generated runs ended at a pre-existing violation."),
+  change: optional(ChangeSchema, "With `--base`: the changed code, and its effect on the runs."),
 };
 
 /** The hashes that identify the runs. */

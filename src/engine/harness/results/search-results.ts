@@ -2,7 +2,7 @@
 import { sumBy } from "../../simulator/collections.ts";
 import { hashTexts } from "../../simulator/hash.ts";
 import type { BatchCollector } from "../campaign/campaign.ts";
-import { addSearchRows, NO_ATTEMPTS, type SearchRow } from "../campaign/search-rows.ts";
+import { addSearchRows, DIRECTED_SEARCHES, NO_ATTEMPTS, type SearchRow } from "../campaign/search-rows.ts";
 import type { CampaignResult, KnownFindingRow, SuiteResult } from "./result.ts";
 
 /** The searches whose attempts also have a count of their own in results, by the name of that field. */
@@ -48,7 +48,7 @@ type FindingCounts = Pick<KnownFindingRow, "runs" | "componentRuns" | "counterex
 /** Counts the attempts of a campaign that have shown a known finding. */
 export function findingCountsOf({ known, worlds }: BatchCollector, id: string): FindingCounts {
   const { runs = 0, bySearch = {} } = known.get(id) ?? {};
-  const componentRuns = bySearch[RELEASED.componentRuns.name] ?? 0;
+  const componentRuns = (bySearch[RELEASED.componentRuns.name] ?? 0) + (bySearch[DIRECTED_SEARCHES.components] ?? 0);
   const counterexamples = sumBy(worlds, (world) => world.known[id] ?? 0);
   return {
     runs: runs - componentRuns,

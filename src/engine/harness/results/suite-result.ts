@@ -29,6 +29,7 @@ export interface SuiteFacts
         | "code"
         | "preexisting"
         | "preexistingRuns"
+        | "change"
         | "plannedFiles"
         | "defaultRuns"
         | "leftOut"

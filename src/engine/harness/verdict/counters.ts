@@ -14,7 +14,7 @@ import { sumBy } from "../../simulator/collections.ts";
 import { STAY_DOWN } from "../../simulator/failures.ts";
 import { runCount } from "../campaign/campaign.ts";
 import { untriedKindsOf } from "../campaign/fault-plan.ts";
-import { lacksMainSearch } from "../campaign/search-rows.ts";
+import { isDirected, lacksMainSearch } from "../campaign/search-rows.ts";
 import { declaredIn } from "../results/released-fields.ts";
 import type { CampaignResult, SuiteResult } from "../results/result.ts";
 import { countSuccesses } from "../suite/client-tally.ts";
@@ -72,7 +72,9 @@ function* countPlanned(
 }
 
 function* countSearches({ searches = [] }: SuiteResult): Iterable<ObligationCounts> {
-  for (const { noun, attempts, omitted } of searches) {
+  for (const { name, noun, attempts, omitted } of searches) {
+    // A change that no run notices needs no directed attempt.
+    if (isDirected(name)) continue;
     const isChosen = omitted === undefined && lacksMainSearch(searches);
     yield countOf(isChosen ? "search/chosen" : "search/attempted", noun, attempts);
   }

@@ -3,6 +3,7 @@ import { formatCount, pluralize } from "../../narration/numbers.ts";
 import { joinNames } from "../../narration/text.ts";
 import { sumBy } from "../../simulator/collections.ts";
 import { boundOf } from "../campaign/fault-plan.ts";
+import { isDirected } from "../campaign/search-rows.ts";
 import type { CampaignResult, SuiteResult } from "../results/result.ts";
 import { decideSuite } from "./decisions.ts";
 import { preexistingSuffix } from "./preexisting.ts";
@@ -15,7 +16,14 @@ import { isVerification } from "./verification.ts";
 export function extentOf({ suites, shard }: Pick<CampaignResult, "suites" | "shard">): string {
   if (shard.of > 1) return `for part ${shard.index + 1} of ${shard.of}`;
   const limits = limitsOf(suites.flatMap((suite) => decideSuite(suite, { shard }).unmet));
-  return [...sizeOf(suites), ...limits].join(", ");
+  return [...sizeOf(suites), ...describeSharedTime(suites), ...limits].join(", ");
+}
+
+/** If time limits a campaign, the attempts that are directed at a change take the place of others. */
+function describeSharedTime(suites: readonly SuiteResult[]): readonly string[] {
+  const isShared = ({ plannedRuns, searches = [] }: SuiteResult) =>
+    plannedRuns === null && searches.some(({ name, attempts }) => isDirected(name) && attempts > 0);
+  return suites.some(isShared) ? ["with a part of the time spent on the change"] : [];
 }
 
 function sizeOf(suites: readonly SuiteResult[]): readonly string[] {

@@ -2,6 +2,7 @@ import { verdictOf } from "../../checkers/decide.ts";
 import { groupBy, sortedByKey, sumBy } from "../../simulator/collections.ts";
 import { hashTexts } from "../../simulator/hash.ts";
 import { addTotals, byRun, emptyTotals } from "../campaign/campaign.ts";
+import { mergeChanges } from "../results/change.ts";
 import { type FileCoverage, keyOfFile, mergeCodeCoverage } from "../results/code-coverage.ts";
 import { declaredIn } from "../results/released-fields.ts";
 import type { CampaignResult, KnownFindingRow, SuiteResult, ViolationRow } from "../results/result.ts";
@@ -99,6 +100,7 @@ function mergeSuite(parts: readonly SuiteResult[], isLacking: boolean): SuiteRes
   const wallSeconds = Math.max(...parts.map((suite) => suite.wallSeconds));
   const isIncomplete = isLacking || parts.some(({ interrupted }) => interrupted === true);
   const code = mergeCode(parts.map((suite) => suite.code));
+  const changes = parts.flatMap(({ change }) => change ?? []);
   const smallWorlds = parts.flatMap((suite) => suite.smallWorlds ?? []).sort(byRun);
   return {
     ...first,
@@ -116,6 +118,7 @@ function mergeSuite(parts: readonly SuiteResult[], isLacking: boolean): SuiteRes
       preexisting: mergeViolations(parts.flatMap(({ preexisting = [] }) => preexisting)),
       preexistingRuns: sumBy(parts, ({ preexistingRuns = 0 }) => preexistingRuns),
     }),
+    ...(changes.length > 0 && { change: mergeChanges(changes) }),
     knownFindings: mergeFindings(parts.flatMap(({ knownFindings }) => knownFindings)),
     unknown: parts.flatMap(({ unknown }) => unknown).sort(byRun),
     reached,

@@ -3,7 +3,7 @@
 //
 // `suite.ts?edits=3` is the suite in edition 3. An edition has its own copies of the edited files and of all files that
 // import them, directly or not. Their URLs end with `?edits=3`. All other modules are shared with the original suite.
-import { readFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 
 /** For each file that was loaded without edits, the files that import it. */
@@ -63,7 +63,7 @@ function scan(url) {
   if (!OWN.some((folder) => url.startsWith(folder)) || scanned.has(url)) return false;
   scanned.add(url);
   addImport(url);
-  const imports = readFileSync(new URL(url), "utf8").matchAll(IMPORT);
+  const imports = isRemoved(url) ? [] : readFileSync(new URL(url), "utf8").matchAll(IMPORT);
   for (const [, specifier] of imports) {
     const imported = specifier === "#products" ? PRODUCTS : new URL(specifier, url).href;
     addImport(imported, url);
@@ -72,9 +72,23 @@ function scan(url) {
   return true;
 }
 
+/** @param {string} url Whether a file is not on disk. The edition of a base revision may have such a file. */
+function isRemoved(url) {
+  return !existsSync(new URL(url));
+}
+
+/** @type {(url: string, number: string | undefined) => boolean} */
+function isOnlyInEdition(url, number) {
+  return editions.get(number)?.sources[url] !== undefined && isRemoved(url);
+}
+
 /** @type {import("node:module").ResolveHook} */
 export async function resolve(specifier, context, nextResolve) {
   const number = editionOf(specifier) ?? editionOf(context.parentURL);
+  if (number !== undefined && /^(?:\.|file:)/.test(specifier)) {
+    const named = withoutQuery(new URL(specifier, context.parentURL).href);
+    if (isOnlyInEdition(named, number)) return { url: `${named}?edits=${number}`, shortCircuit: true };
+  }
   // Edits would not reach the modules that are loaded on demand, because `require` passes no query on.
   const resolved = await nextResolve(number !== undefined && specifier === "#products" ? PRODUCTS : specifier, context);
   if (!resolved.url.startsWith("file:") || isOfPackage(resolved.url)) return resolved;
@@ -95,7 +109,9 @@ function urlInEdition(url, number) {
 
 /** @type {import("node:module").LoadHook} */
 export async function load(url, context, nextLoad) {
-  const loaded = await nextLoad(url, context);
+  const format = /\.json\?/.test(url) ? "json" : "module";
+  const isMissing = isOnlyInEdition(withoutQuery(url), editionOf(url));
+  const loaded = isMissing ? { format, shortCircuit: true } : await nextLoad(url, context);
   const source = takeEditedSource(url);
   return source === undefined ? loaded : { ...loaded, source };
 }

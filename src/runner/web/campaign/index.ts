@@ -6,6 +6,7 @@ import { pluralize } from "../../../engine/narration/numbers.ts";
 import { coverageGrowthOf } from "../../../engine/reporters/coverage/growth.ts";
 import { campaignTotals } from "../../../engine/reporters/coverage/totals.ts";
 import { formatSeconds } from "../../../engine/reporters/format.ts";
+import { changeSection } from "./change.ts";
 import { codeSection } from "./code.ts";
 import { growthSection } from "./curves.ts";
 import { errorsSection, failuresSection, undecidedSection } from "./failures.ts";
@@ -44,6 +45,7 @@ export function renderCampaignPage(
     failuresSection(result, baseline, linkTo),
     errorsSection(result),
     undecidedSection(result),
+    changeSection(result),
     mutation === undefined ? null : mutantsSection(mutation),
     suitesSection(result, totals, growths),
   ];

@@ -1,0 +1,94 @@
+/** The sentences about the effect of a change, for all report formats. They are not escaped. */
+import type { ChangedFunction, ChangeResult } from "../harness/results/change.ts";
+import { formatCount, pluralize } from "../narration/numbers.ts";
+import { joinNames, truncate } from "../narration/text.ts";
+
+type SmallestStep = NonNullable<ChangeResult["smallest"]>;
+
+/** The most functions, reasons and differences that a summary lists, and the longest text of a value in it. */
+const SUMMARY = { functions: 4, obstacles: 2, differences: 2, valueLength: 100 };
+
+/** Says in one sentence what the runs have shown about the change. */
+export function describeChange(change: ChangeResult): string {
+  const { runs, reachingRuns, differingRuns, functions, values, obstacles } = change;
+  const isHindered = Object.keys(obstacles).length > 0;
+  if (functions.length + values.length === 0)
+    return isHindered
+      ? "No step was compared with the base."
+      : "No function or value of the simulated code has changed.";
+  const ofFunctions = functions.length === 0 ? [] : [pluralize(functions.length, "function")];
+  const ofValues = values.length === 0 ? [] : [pluralize(values.length, "value")];
+  const reached = functions.length === 0 ? "" : `${formatCount(reachingRuns)} reached a changed function, and `;
+  const differed = differingRuns > 0 ? formatCount(differingRuns) : "none";
+  const step = isHindered ? "a compared step" : "a step";
+  return `Changed ${joinNames([...ofFunctions, ...ofValues])}. Of ${pluralize(runs, "run")}, ${reached}${differed} had ${step} that differs from the base.`;
+}
+
+/** Says how a function has behaved, as in `reached in 12 runs, never differed`. */
+export function describeBehaviour({ reached, compared, differed, outside }: ChangedFunction): string {
+  if (reached === 0) return outside > 0 ? "never reached in a step, only outside the machines" : "never reached";
+  const runs = `reached in ${pluralize(reached, "run")}`;
+  if (compared === 0) return `${runs}, not compared`;
+  const share = compared < reached ? `, compared in ${formatCount(compared)}` : "";
+  return `${runs}${share}, ${differed === 0 ? "never differed" : `differed in ${formatCount(differed)}`}`;
+}
+
+export function describePlace({ name, file, line }: ChangeResult["values"][number]): string {
+  return `${name} (${file}:${line})`;
+}
+
+/** Returns the functions that differ, then those that no run has tested, and then the others. */
+export function orderedFunctions({ functions }: ChangeResult): readonly ChangedFunction[] {
+  const rankOf = ({ reached, differed, outside }: ChangedFunction) =>
+    differed > 0 ? 0 : reached + outside === 0 ? 1 : reached > 0 ? 2 : 3;
+  return functions.toSorted((a, b) => rankOf(a) - rankOf(b));
+}
+
+/**
+ * Returns the sentences about changed values and files, and about the steps that were not compared.
+ *
+ * @param isWhole whether to name all of each
+ */
+export function notesOnChange(change: ChangeResult, isWhole: boolean): readonly string[] {
+  const { values, differingElsewhere, addedFiles, removedFiles } = change;
+  const list = (label: string, names: readonly string[]) =>
+    names.length === 0 ? [] : [`${label}: ${joinNames(names, isWhole ? names.length : SUMMARY.functions)}.`];
+  const elsewhere = `In ${pluralize(differingElsewhere, "run")}, a step differed that called no changed function.`;
+  const obstacles = Object.entries(change.obstacles).map(
+    ([reason, runs]) => `Steps were not compared${runs === 0 ? "" : ` in ${pluralize(runs, "run")}`}: ${reason}.`,
+  );
+  const sentences = [
+    [...list("Changed values", values.map(describePlace)), ...(differingElsewhere > 0 ? [elsewhere] : [])],
+    [...list("Added files", addedFiles), ...list("Removed files", removedFiles)],
+  ];
+  return [
+    ...sentences.filter(({ length }) => length > 0).map((some) => some.join(" ")),
+    ...(isWhole ? obstacles : abridge(obstacles, SUMMARY.obstacles, "reason")),
+  ];
+}
+
+/** Returns a line for each changed function, and the notes. */
+export function summarizeChange(change: ChangeResult, isWhole: boolean): readonly string[] {
+  const functions = orderedFunctions(change).map((one) => `${describePlace(one)}: ${describeBehaviour(one)}`);
+  return [
+    ...(isWhole ? functions : abridge(functions, SUMMARY.functions, "function")),
+    ...notesOnChange(change, isWhole),
+  ];
+}
+
+export function describeStep({ action, atMs }: SmallestStep): string {
+  return `Smallest differing step, at ${atMs} ms: ${truncate(action, 2 * SUMMARY.valueLength)}`;
+}
+
+/** Returns a line for each difference of a step: its value at the base, and with the change. */
+export function differenceLines({ differences }: SmallestStep, isWhole: boolean): readonly string[] {
+  const show = (text: string) => (isWhole ? text : truncate(text, SUMMARY.valueLength));
+  return differences
+    .slice(0, isWhole ? undefined : SUMMARY.differences)
+    .map(({ subject, before, after }) => `${show(subject)}: ${show(before)} → ${show(after)}`);
+}
+
+function abridge(lines: readonly string[], most: number, noun: string): readonly string[] {
+  if (lines.length <= most + 1) return lines;
+  return [...lines.slice(0, most), `… and ${pluralize(lines.length - most, `more ${noun}`)}`];
+}

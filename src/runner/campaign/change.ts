@@ -1,0 +1,154 @@
+/** Plans the comparison of a suite's steps with those of the base revision, and builds its part of the result. */
+import { createHash } from "node:crypto";
+import { realpathSync } from "node:fs";
+import process from "node:process";
+import { pathToFileURL } from "node:url";
+import type { CampaignPlan } from "../../engine/harness/campaign/campaign.ts";
+import { quote } from "../../engine/harness/campaign/comparison.ts";
+import { type ChangePlan, type ChangeTally, type DifferingRun, ELSEWHERE } from "../../engine/harness/change/effect.ts";
+import type { ChangeResult } from "../../engine/harness/results/change.ts";
+import type { AnySuite } from "../../engine/harness/suite/suite.ts";
+import { sortedByKey } from "../../engine/simulator/collections.ts";
+import { timeLimit, unlessAborted } from "../abort.ts";
+import type { Base } from "../base/base.ts";
+import { type ChangedUnit, findChangedCode } from "../base/changed-code.ts";
+import { findChangedFiles } from "../base/changed-files.ts";
+import { originIn, projectPath } from "../failure-files.ts";
+import { PROJECT_ROOT } from "../loader/project.ts";
+import type { Survey } from "../tasks/change.ts";
+import type { RunContext, SuiteRun } from "./suite-run.ts";
+
+/** The change of a campaign's suite. */
+export interface PlannedChange {
+  /** Absent if there is nothing to compare. The campaign then has the attempts that it has without a base. */
+  readonly plan?: ChangePlan;
+  /** Whether the base's sources in the plan make up the whole base, so that a worker can run a scenario there. */
+  readonly isWholeBase: boolean;
+  /** The changed functions that the suite loads, with their numbers. */
+  readonly functions: readonly (ChangedUnit & { readonly number: number })[];
+  readonly values: readonly ChangedUnit[];
+  readonly addedFiles: readonly string[];
+  readonly removedFiles: readonly string[];
+  readonly obstacles: readonly string[];
+}
+
+const NO_CHANGE = { isWholeBase: false, functions: [], values: [], addedFiles: [], removedFiles: [], obstacles: [] };
+
+/**
+ * The variations of differing runs, as a share of all generated runs. So a run gets many variations if few runs differ.
+ * If all differ, a variation is hardly better than a new run.
+ */
+const VARIATION_SHARE = 0.3;
+/** The variations of a differing run in a suite whose runs are too slow for a survey. */
+const SLOW_VARIATIONS = 0.25;
+
+/** Finds out what has changed. An error only becomes the reason why no step is compared. */
+export async function planChange(base: Base, context: RunContext, suite: AnySuite, plan: CampaignPlan) {
+  if (context.work.threads !== undefined) return incomparable("the workers of a queue do not have the base");
+  context.progress.begin(`${suite.name}: finding the change since ${base.label.name}`);
+  const planning = findChange(base, context, suite, plan).catch(({ message }: Error) =>
+    // The message must be the same on every machine.
+    incomparable(quote(message.replaceAll(/ \(at .*|\?edits=\d+/g, "").replaceAll(`${process.cwd()}/`, ""))),
+  );
+  return (await unlessAborted(planning, context.signal)) ?? incomparable("the campaign was interrupted");
+}
+
+function incomparable(reason: string): PlannedChange {
+  return { ...NO_CHANGE, obstacles: [reason] };
+}
+
+async function findChange(
+  base: Base,
+  { pool, modules, runSecondsMax }: RunContext,
+  suite: AnySuite,
+  plan: CampaignPlan,
+): Promise<PlannedChange> {
+  const { tested, harness, unknown, isComplete } = await findChangedFiles(base, modules);
+  const isAdded = (file: string) => tested.some((one) => one.file === file && one.before === null);
+  if (modules.length > 0 && modules.every((module) => isAdded(realpathSync(module))))
+    return incomparable(`the base does not have ${projectPath(modules[0]!)}`);
+  const code = findChangedCode(tested, suite.componentRuns !== undefined);
+  const ofHarness = harness.flatMap(({ file, before }) => (before === null ? [] : [[urlOf(file), before]]));
+  const sources = { instrumented: code.instrumented, base: { ...code.base, ...Object.fromEntries(ofHarness) } };
+  const id = createHash("sha256").update(JSON.stringify(sources)).digest("hex");
+  const draft = { id, ...sources, comparesAll: code.values.length > 0, variations: 0 };
+  const survey = await pool.run("surveyChange", { suite: suite.name, plan, change: draft }, timeLimit(runSecondsMax));
+  if (survey.kind === "incomparable") return incomparable(survey.reason);
+
+  const isUsed = ({ file }: { readonly file: string }) => survey.used.includes(urlOf(file));
+  // Node loads a CommonJS module only once, so it has no second version.
+  const isFixed = ({ file }: { readonly file: string }) =>
+    urlOf(file) in code.instrumented && !survey.instrumented.includes(urlOf(file));
+  const fixed = tested.filter((one) => isFixed(one) && !one.file.startsWith(`${PROJECT_ROOT}/models/`));
+  const isListed = (unit: { readonly file: string }) => isUsed(unit) && !isFixed(unit);
+  const functions = code.functions.map((unit, number) => ({ ...unit, number })).filter(isListed);
+  const values = code.values.filter(isListed);
+  const comparesAll = values.length > 0 || survey.isCalledAtLoad;
+  return {
+    ...(functions.length + values.length > 0 && { plan: { ...draft, comparesAll, variations: variationsOf(survey) } }),
+    isWholeBase: isComplete && fixed.length === 0,
+    functions,
+    values,
+    addedFiles: tested.filter((one) => one.before === null && isUsed(one)).map(({ file }) => file),
+    removedFiles: tested.filter((one) => one.after === null && isUsed(one)).map(({ file }) => file),
+    obstacles: [
+      ...fixed.map(({ file }) => `${projectPath(file)} has changed, but is not loaded as an ES module`),
+      ...unknown.map((file) => `the base's version of ${projectPath(file)} is not in Git`),
+    ],
+  };
+}
+
+function variationsOf({ runs, differingRuns }: Extract<Survey, { kind: "comparable" }>): number {
+  return runs === 0 ? SLOW_VARIATIONS : (VARIATION_SHARE * runs) / Math.max(differingRuns, 0.5);
+}
+
+function urlOf(file: string): string {
+  return pathToFileURL(file).href;
+}
+
+/** @param shrink whether to look for a simpler scenario with a differing step */
+export async function changeResultOf(
+  run: SuiteRun,
+  change: PlannedChange,
+  tally: ChangeTally | undefined,
+  shrink: boolean,
+): Promise<ChangeResult> {
+  const placeOf = ({ name, file, line }: ChangedUnit) => ({ name, file: projectPath(file), line });
+  const smallest = tally?.smallest && (await describeSmallest(run, tally.smallest, shrink));
+  return {
+    runs: tally?.runs ?? 0,
+    reachingRuns: tally?.reachingRuns ?? 0,
+    differingRuns: tally?.differingRuns ?? 0,
+    differingElsewhere: tally?.differed[ELSEWHERE] ?? 0,
+    functions: change.functions.map((unit) => ({
+      ...placeOf(unit),
+      reached: tally?.reached[unit.number] ?? 0,
+      compared: tally?.compared[unit.number] ?? 0,
+      differed: tally?.differed[unit.number] ?? 0,
+      outside: tally?.outside[unit.number] ?? 0,
+    })),
+    values: change.values.map(placeOf),
+    addedFiles: change.addedFiles.map(projectPath),
+    removedFiles: change.removedFiles.map(projectPath),
+    obstacles: sortedByKey({ ...Object.fromEntries(change.obstacles.map((text) => [text, 0])), ...tally?.obstacles }),
+    ...(smallest && { smallest }),
+  };
+}
+
+async function describeSmallest(
+  { pool, suite, plan, commands, signal, progress, runSecondsMax }: SuiteRun,
+  differing: DifferingRun,
+  shrink: boolean,
+): Promise<ChangeResult["smallest"]> {
+  if (signal.aborted) return undefined;
+  progress.begin(`${suite.name}: describing the smallest step that differs from the base`);
+  const task = { suite: suite.name, change: plan.change!, scenario: differing.scenario, shrink };
+  const step = await unlessAborted(pool.run("describeStep", task, timeLimit(runSecondsMax)), signal).catch(
+    ({ message }: Error) => progress.say(`! a differing step could not be described: ${message}`),
+  );
+  if (!step) return undefined;
+  const origin = step.isShrunk ? null : originIn(plan, differing);
+  const command = origin === null ? commands.forScenario(step, false) : commands.forRun(origin, step);
+  const { action, atMs, differences } = step;
+  return { action, atMs, differences, replay: command && `${command} --trace`, rank: differing.rank };
+}
