@@ -15,7 +15,7 @@ export function describeChange(change: ChangeResult): string {
   if (functions.length + values.length === 0)
     return isHindered
       ? "No step was compared with the base."
-      : "No function or value of the simulated code has changed.";
+      : "No function or value of the models or of your modules has changed.";
   const ofFunctions = functions.length === 0 ? [] : [pluralize(functions.length, "function")];
   const ofValues = values.length === 0 ? [] : [pluralize(values.length, "value")];
   const reached = functions.length === 0 ? "" : `${formatCount(reachingRuns)} reached a changed function, and `;

@@ -19,13 +19,19 @@ const WEIGHTS: Readonly<Record<Level, number>> = { 0: 1, 1: 30, 2: 100, 3: 200, 
  * The attempts of run 0 by the highest level of any component, in multiples of the suite's usual component runs for a run
  * number. More would delay the runs of whole systems, which some bugs need. A harmless refactoring stays at level 2.
  */
-const BUDGETS: Readonly<Record<Level, number>> = { 0: 0.75, 1: 2, 2: 4, 3: 6, 4: 6 };
+const BUDGETS: Readonly<Record<Level, number>> = { 0: 0.75, 1: 1.5, 2: 3, 3: 5, 4: 5 };
 
 /** After run 0, every fourth run number gets a quarter of these attempts. */
 const PERIOD = 4;
 
-/** Every component gets this many attempts before the weights apply. */
-const FIRST_ATTEMPTS = 2;
+/**
+ * The attempts that each component seems to have had at the start. A component that reaches the change thus gets ten
+ * attempts before the next untried one gets its first, which is slow because its code is cold.
+ */
+const HEAD_START = 0.1;
+
+/** The fewest attempts of a run number, for each component. */
+const ATTEMPTS_MIN = 2;
 
 /** Tests the components that reach the change, and above all those that differ from the base. */
 export const directedComponentRuns: Strategy = {
@@ -39,11 +45,9 @@ export const directedComponentRuns: Strategy = {
     if (run % PERIOD !== 0) return;
     const { arbitrary, components = { all: arbitrary }, count } = suite.componentRuns!;
     const sources = Object.values(components).map((one) => ({ arbitrary: one, made: 0, level: LEVEL.none as Level }));
-    const debtOf = ({ made, level }: (typeof sources)[number]) =>
-      made < FIRST_ATTEMPTS ? made - FIRST_ATTEMPTS : made / WEIGHTS[level];
+    const debtOf = ({ made, level }: (typeof sources)[number]) => (made + HEAD_START) / WEIGHTS[level];
     const unit = count(plan.profile) / (run === 0 ? 1 : PERIOD);
-    const budget = () =>
-      Math.max(FIRST_ATTEMPTS * sources.length, ...sources.map(({ level }) => unit * BUDGETS[level]));
+    const budget = () => Math.max(ATTEMPTS_MIN * sources.length, ...sources.map(({ level }) => unit * BUDGETS[level]));
     for (let made = 0; made < budget() && job.goesOn(); made++) {
       const source = sources.reduce((one, other) => (debtOf(other) < debtOf(one) ? other : one));
       source.made++;

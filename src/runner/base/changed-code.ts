@@ -1,11 +1,12 @@
 /** Finds the functions and values that a change has altered, and instruments those functions. */
 import { pathToFileURL } from "node:url";
 import { RECORDER_GLOBAL } from "../../engine/harness/change/step-comparer.ts";
+import { groupBy } from "../../engine/simulator/collections.ts";
 import { applyInsertions } from "../../instrumentation/insertions.ts";
 import { projectPath } from "../failure-files.ts";
 import { withLoopLimits } from "../mutation/loop-limits.ts";
 import type { ChangedFile } from "./changed-files.ts";
-import { atEntry, type CodeUnit, type CodeUnits, codeUnitsOf } from "./code-units.ts";
+import { atEntry, type CodeUnit, type CodeUnits, codeUnitsOf, type ValueUnit } from "./code-units.ts";
 
 /** A changed function or value. */
 export interface ChangedUnit {
@@ -25,6 +26,11 @@ export interface ChangedCode {
   readonly base: Readonly<Record<string, string>>;
 }
 
+interface ParsedFile extends ChangedFile {
+  readonly old: CodeUnits;
+  readonly present: CodeUnits;
+}
+
 const RECORDER = `globalThis.${RECORDER_GLOBAL}`;
 const NO_UNITS: CodeUnits = { functions: [], values: [] };
 
@@ -35,13 +41,9 @@ const NO_UNITS: CodeUnits = { functions: [], values: [] };
  * @throws SyntaxError that names the file
  */
 export function findChangedCode(files: readonly ChangedFile[], marksFiles: boolean): ChangedCode {
-  const versions = files.map((one) => ({ ...one, old: unitsOf(one, "before"), present: unitsOf(one, "after") }));
-  const keyOf = ({ name, outline }: CodeUnit) => `${name} ${outline}`;
-  const oldKeys = new Set(versions.flatMap(({ old }) => [...old.functions, ...old.values].map(keyOf)));
-  const declared = new Set(
-    versions.flatMap(({ present }) => present.values.flatMap(({ name, imported }) => (imported ? [] : name))),
-  );
-  const oldNames = new Set(versions.flatMap(({ old }) => old.values.map(({ name }) => name)));
+  const versions = files.flatMap(parseVersions);
+  const isChanged = changeTestFor(versions);
+  const affectsOldCode = valueTestFor(versions);
   const functions: ChangedUnit[] = [];
   const values: ChangedUnit[] = [];
   const instrumented: Record<string, string> = {};
@@ -50,25 +52,61 @@ export function findChangedCode(files: readonly ChangedFile[], marksFiles: boole
     const url = pathToFileURL(file).href;
     const isData = file.endsWith(".json");
     if (before !== null) base[url] = isData ? before : withLoopLimits({ path: file }, before);
-    if (after === null) continue;
-    const isOld = (unit: CodeUnit) => oldKeys.has(keyOf(unit));
-    for (const unit of present.values) {
-      // An import may only have followed its declaration to another file. That declaration is compared by itself.
-      const isUsedByOldCode =
-        unit.imported === undefined
-          ? !unit.isDeclaration || oldNames.has(unit.name)
-          : old.values.some(({ name }) => name === unit.name) && !declared.has(unit.imported);
-      if (!isOld(unit) && isUsedByOldCode) values.push({ name: unit.name, file, line: unit.line });
-    }
+    for (const unit of present.values)
+      if (isChanged(unit, old) && affectsOldCode(unit, old)) values.push({ name: unit.name, file, line: unit.line });
     const insertions = present.functions.flatMap((unit) => {
-      if (isOld(unit)) return marksFiles ? atEntry(unit.nodes[0]!, `${RECORDER}.isInFile=true`) : [];
+      if (!isChanged(unit, old)) return marksFiles ? atEntry(unit.nodes[0]!, `${RECORDER}.isInFile=true`) : [];
       const number = functions.push({ name: unit.name, file, line: unit.line }) - 1;
       return unit.nodes.flatMap((node) => atEntry(node, `${RECORDER}.functions.add(${number})`));
     });
     const loaded = `\n;${RECORDER}.files.add(${JSON.stringify(url)});\n`;
-    if (!isData) instrumented[url] = applyInsertions(after, insertions).code + loaded;
+    if (after !== null && !isData) instrumented[url] = applyInsertions(after, insertions).code + loaded;
   }
   return { functions, values, instrumented, base };
+}
+
+/** Returns a test of a unit, which gets the base's units of its file. In doubt, a unit has changed. */
+function changeTestFor(files: readonly ParsedFile[]): (unit: CodeUnit, old: CodeUnits) => boolean {
+  const allOf = (units: CodeUnits): readonly CodeUnit[] => [...units.functions, ...units.values];
+  const keyOf = (unit: CodeUnit) =>
+    `${"nodes" in unit ? "function" : isImport(unit) ? "import" : "value"} ${unit.name}`;
+  const anywhere = groupBy(
+    files.flatMap(({ old }) => allOf(old)),
+    keyOf,
+  );
+  return (unit, old) => {
+    const isSame = ({ outline }: CodeUnit) => outline === unit.outline;
+    const inFile = allOf(old).filter((one) => keyOf(one) === keyOf(unit));
+    return inFile.length > 0 ? !inFile.some(isSame) : anywhere.get(keyOf(unit))?.every(isSame) !== true;
+  };
+}
+
+/** Returns a test of whether unchanged code may use a changed value. Only changed code can use a new name. */
+function valueTestFor(files: readonly ParsedFile[]): (unit: ValueUnit, old: CodeUnits) => boolean {
+  const declaredIn = (version: "old" | "present") =>
+    new Set(files.flatMap((one) => one[version].values.filter((unit) => !isImport(unit)).map(({ name }) => name)));
+  const declaredBefore = declaredIn("old");
+  const declaredNow = declaredIn("present");
+  return ({ name, isDeclaration, imported }, old) => {
+    const wasInFile = old.values.some((one) => one.name === name);
+    if (imported === undefined) return !isDeclaration || wasInFile || declaredBefore.has(name);
+    // An import may only have followed its declaration to another file. That declaration is compared by itself.
+    return wasInFile && !(declaredBefore.has(imported) && declaredNow.has(imported));
+  };
+}
+
+function isImport(unit: CodeUnit): boolean {
+  return "imported" in unit;
+}
+
+function parseVersions(changed: ChangedFile): readonly ParsedFile[] {
+  try {
+    return [{ ...changed, old: unitsOf(changed, "before"), present: unitsOf(changed, "after") }];
+  } catch (error) {
+    // A removed file need not belong to the simulation. If it does, the base's code will not load.
+    if (changed.after === null) return [];
+    throw error;
+  }
 }
 
 function unitsOf(changed: ChangedFile, version: "before" | "after"): CodeUnits {

@@ -17,7 +17,7 @@ export interface FunctionUnit extends CodeUnit {
 }
 
 export interface ValueUnit extends CodeUnit {
-  /** Whether the statement declares names. Only changed code can use a new name. */
+  /** Whether the statement declares names. */
   readonly isDeclaration: boolean;
   /** For an imported name: its name in the other module. */
   readonly imported?: string;

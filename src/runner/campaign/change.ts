@@ -14,7 +14,7 @@ import type { Base } from "../base/base.ts";
 import { type ChangedUnit, findChangedCode } from "../base/changed-code.ts";
 import { findChangedFiles } from "../base/changed-files.ts";
 import { originIn, projectPath } from "../failure-files.ts";
-import { PROJECT_ROOT } from "../loader/project.ts";
+import { isOwnCode } from "../loader/project.ts";
 import type { Survey } from "../tasks/change.ts";
 import type { RunContext, SuiteRun } from "./suite-run.ts";
 
@@ -79,7 +79,7 @@ async function findChange(
   // Node loads a CommonJS module only once, so it has no second version.
   const isFixed = ({ file }: { readonly file: string }) =>
     urlOf(file) in code.instrumented && !survey.instrumented.includes(urlOf(file));
-  const fixed = tested.filter((one) => isFixed(one) && !one.file.startsWith(`${PROJECT_ROOT}/models/`));
+  const fixed = tested.filter((one) => isFixed(one) && !isOwnCode(one.file));
   const isListed = (unit: { readonly file: string }) => isUsed(unit) && !isFixed(unit);
   const functions = code.functions.map((unit, number) => ({ ...unit, number })).filter(isListed);
   const values = code.values.filter(isListed);

@@ -52,8 +52,10 @@ export class CorpusRunner {
     const mustKeepOrder = run.bail && (run.coverage ?? run.work.threads) !== undefined;
     const isSmall = entries.length < SMALL_SHARE * (run.suite.profiles["quick"] ?? run.plan.profile).runs;
     const interleaves = runs > 0 && !mustKeepOrder && !isSmall;
+    // Hundreds of component runs that are directed at a change take less time than a few regressions of a whole system.
+    const isDirected = run.plan.change !== undefined && run.suite.componentRuns !== undefined;
     const isLater = (entry: CorpusEntry) =>
-      interleaves && entry.kind === "scenario" && !isSavedRegression(entry) && !isInSearchCorpus(entry);
+      interleaves && entry.kind === "scenario" && (isDirected || !isSavedRegression(entry)) && !isInSearchCorpus(entry);
     this.#run = run;
     this.#first = entries.filter((entry) => !isLater(entry));
     this.#later = entries.filter(isLater);

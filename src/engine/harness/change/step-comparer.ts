@@ -3,7 +3,6 @@
  * single step with the same state and input. That needs no second run, and no difference shifts the timing of later steps.
  */
 import type { Effect, MachineTypes, Step } from "../../../../models/kernel/index.ts";
-import { truncate } from "../../narration/text.ts";
 import { clearAllCaches } from "../../simulator/lru-cache.ts";
 import type { ProcessSpec, System } from "../../simulator/system.ts";
 import { type AnyMachine, intercepted, type MachineCall, makeCall } from "../edits/machine-calls.ts";
@@ -51,8 +50,6 @@ interface Guard {
 }
 
 type Process = ProcessSpec<MachineTypes>;
-
-const MESSAGE_LENGTH_MAX = 200;
 
 /** Runs a scenario with the comparison. The result is null if the run ends with an error. */
 export function compareRun(versions: Versions, scenario: Scenario, options: RunOptions = {}) {
@@ -146,9 +143,8 @@ export class StepComparer {
     if (causes.every((cause) => this.#settled.has(cause))) return result;
     try {
       this.#compare(process, call, result, causes);
-    } catch (error) {
-      const cause = error instanceof Error ? `: ${truncate(error.message.split("\n")[0]!, MESSAGE_LENGTH_MAX)}` : "";
-      effect.obstacles.add(`the base's machine throws${cause.replaceAll(/\d+/g, "…")}`);
+    } catch {
+      effect.obstacles.add(`the base's machine throws in a call of ${call.name}`);
     }
     takeCalls();
     return result;
@@ -223,7 +219,7 @@ function repeatCall({ machine, config }: Process, { name, given }: MachineCall):
       ? guard.repeat(name, own, (argument) => argument)
       : makeCall(machine, { name, given: own });
   const hasThrown = guard.takeFailure?.() || (result === null && (name === "boot" || name === "step"));
-  if (hasThrown) throw new Error(`in a call of ${name}`);
+  if (hasThrown) throw new Error("the guard has caught an exception");
   return result;
 }
 
