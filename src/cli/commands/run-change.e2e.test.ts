@@ -84,13 +84,14 @@ test("the reports say how each changed function has behaved, whatever the worker
 });
 
 test("a refactoring that moves a file never differs, and gets no further attempt", async () => {
-  rmSync(repository.at("rules.mjs"));
+  repository.commit({ "old.ts": RULES, "simulation.mjs": simulation({ rules: "./old" }) });
+  rmSync(repository.at("old.ts"));
   const moved = RULES.replace("n / 2", "n * 0.5");
   repository.write({ "moved.mjs": moved, "simulation.mjs": simulation({ rules: "./moved.mjs" }) });
   const { status, stdout, change } = await compare();
   expect(status).toBe(0);
   expect(stdout).toContain("half (moved.mjs:4): reached in 8 runs, never differed");
-  expect(change).toMatchObject({ runs: 8, values: [], addedFiles: ["moved.mjs"], removedFiles: ["rules.mjs"] });
+  expect(change).toMatchObject({ runs: 8, values: [], addedFiles: ["moved.mjs"], removedFiles: ["old.ts"] });
 });
 
 test("a changed constant is compared in every step", async () => {

@@ -9,8 +9,8 @@ import {
   type KnownRun,
   type NumberedRun,
 } from "../harness/campaign/campaign.ts";
+import { tallyOf } from "../harness/campaign/change-effect.ts";
 import { lacksMainSearch } from "../harness/campaign/search-rows.ts";
-import { tallyOf } from "../harness/change/effect.ts";
 import { addCounts } from "../simulator/collections.ts";
 import { hashTexts } from "../simulator/hash.ts";
 import type { ChosenSearch } from "./strategies.ts";

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { LEVEL, type Level } from "../harness/change/effect.ts";
+import { LEVEL, type Level } from "../harness/campaign/change-effect.ts";
 import { fc } from "../harness/suite/fast-check.ts";
 import type { Scenario } from "../harness/suite/scenario.ts";
 import { directedComponentRuns, directedRuns } from "./directed.ts";

@@ -2,8 +2,9 @@
  * The searches that a campaign with a base revision adds for its change. They leave all other attempts as they are.
  * Their choices depend only on the earlier attempts of the same run number, and never on measured time.
  */
+
+import { LEVEL, type Level, type RunEffect } from "../harness/campaign/change-effect.ts";
 import { DIRECTED_SEARCHES } from "../harness/campaign/search-rows.ts";
-import { LEVEL, type Level, type RunEffect } from "../harness/change/effect.ts";
 import { varyScenario } from "../harness/shrinking/variations.ts";
 import { runSeedOf } from "../harness/suite/fast-check.ts";
 import type { Scenario } from "../harness/suite/scenario.ts";

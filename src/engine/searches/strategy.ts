@@ -1,6 +1,6 @@
 /** The interface of a search. A campaign knows its searches only through it. */
 import type { BatchResult, CampaignPlan, RunTotals } from "../harness/campaign/campaign.ts";
-import type { RunEffect } from "../harness/change/effect.ts";
+import type { RunEffect } from "../harness/campaign/change-effect.ts";
 import type { RunResult } from "../harness/run/run.ts";
 import type { Scenario } from "../harness/suite/scenario.ts";
 import type { AnySuite } from "../harness/suite/suite.ts";

@@ -3,8 +3,8 @@ import { pathToFileURL } from "node:url";
 import { RECORDER_GLOBAL } from "../../engine/harness/change/step-comparer.ts";
 import { groupBy } from "../../engine/simulator/collections.ts";
 import { applyInsertions } from "../../instrumentation/insertions.ts";
+import { withLoopLimits } from "../../instrumentation/loop-limits.ts";
 import { projectPath } from "../failure-files.ts";
-import { withLoopLimits } from "../mutation/loop-limits.ts";
 import type { ChangedFile } from "./changed-files.ts";
 import { atEntry, type CodeUnit, type CodeUnits, codeUnitsOf, type ValueUnit } from "./code-units.ts";
 
@@ -32,6 +32,7 @@ interface ParsedFile extends ChangedFile {
 }
 
 const RECORDER = `globalThis.${RECORDER_GLOBAL}`;
+const END_LOOP = 'throw new Error("a loop of the base does not end");';
 const NO_UNITS: CodeUnits = { functions: [], values: [] };
 
 /**
@@ -51,7 +52,7 @@ export function findChangedCode(files: readonly ChangedFile[], marksFiles: boole
   for (const { file, before, after, old, present } of versions) {
     const url = pathToFileURL(file).href;
     const isData = file.endsWith(".json");
-    if (before !== null) base[url] = isData ? before : withLoopLimits({ path: file }, before);
+    if (before !== null) base[url] = isData ? before : withLoopLimits(file, before, END_LOOP);
     for (const unit of present.values)
       if (isChanged(unit, old) && affectsOldCode(unit, old)) values.push({ name: unit.name, file, line: unit.line });
     const insertions = present.functions.flatMap((unit) => {

@@ -51,7 +51,8 @@ export function codeUnitsOf(path: string, source: string): CodeUnits {
       const isNamed = own !== null || nameOf(parent) !== null;
       if (isNamed || nodes === undefined) {
         nodes = [];
-        found.set(node, { name: (isNamed || names.length > 0 ? names : [labelOf(parent)]).join("."), nodes });
+        const needsLabel = !isNamed && (names.length === 0 || titleOf(parent) !== null);
+        found.set(node, { name: needsLabel ? labelOf(parent) : names.join("."), nodes });
       }
       nodes.push(node);
     }
@@ -112,9 +113,13 @@ function nameOf(node: SyntaxNode): string | null {
 /** Names code without a name of its own by its call, as in `always("one leader")`. */
 function labelOf(node: SyntaxNode): string {
   if (node.type !== "CallExpression") return "unnamed code";
-  const [first] = node.arguments;
-  const text = first?.type === "StringLiteral" ? JSON.stringify(first.value) : "…";
-  return `${(node.callee.property ?? node.callee).name ?? ""}(${text})`;
+  return `${(node.callee.property ?? node.callee).name ?? ""}(${titleOf(node) ?? "…"})`;
+}
+
+/** Returns the first argument of a call if it is a string literal. */
+function titleOf(node: SyntaxNode): string | null {
+  const first = node.type === "CallExpression" ? node.arguments[0] : undefined;
+  return first?.type === "StringLiteral" ? JSON.stringify(first.value) : null;
 }
 
 function lineOf(node: SyntaxNode): number {

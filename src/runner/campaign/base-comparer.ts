@@ -4,6 +4,7 @@ import { realpathSync } from "node:fs";
 import { performance } from "node:perf_hooks";
 import { canonicalJson } from "../../../models/kernel/equality.ts";
 import type { CampaignPlan } from "../../engine/harness/campaign/campaign.ts";
+import type { ChangePlan } from "../../engine/harness/campaign/change-effect.ts";
 import {
   type ComparedRun,
   type Comparison,
@@ -12,7 +13,6 @@ import {
   type Outcome,
   quote,
 } from "../../engine/harness/campaign/comparison.ts";
-import type { ChangePlan } from "../../engine/harness/change/effect.ts";
 import { encodeVariant, type RealComponents, realOf } from "../../engine/harness/edits/variant.ts";
 import type { SuiteResult } from "../../engine/harness/results/result.ts";
 import { varyScenario } from "../../engine/harness/shrinking/variations.ts";

@@ -4,8 +4,13 @@ import { realpathSync } from "node:fs";
 import process from "node:process";
 import { pathToFileURL } from "node:url";
 import type { CampaignPlan } from "../../engine/harness/campaign/campaign.ts";
+import {
+  type ChangePlan,
+  type ChangeTally,
+  type DifferingRun,
+  ELSEWHERE,
+} from "../../engine/harness/campaign/change-effect.ts";
 import { quote } from "../../engine/harness/campaign/comparison.ts";
-import { type ChangePlan, type ChangeTally, type DifferingRun, ELSEWHERE } from "../../engine/harness/change/effect.ts";
 import type { ChangeResult } from "../../engine/harness/results/change.ts";
 import type { AnySuite } from "../../engine/harness/suite/suite.ts";
 import { sortedByKey } from "../../engine/simulator/collections.ts";
@@ -48,7 +53,7 @@ export async function planChange(base: Base, context: RunContext, suite: AnySuit
   context.progress.begin(`${suite.name}: finding the change since ${base.label.name}`);
   const planning = findChange(base, context, suite, plan).catch(({ message }: Error) =>
     // The message must be the same on every machine.
-    incomparable(quote(message.replaceAll(/ \(at .*|\?edits=\d+/g, "").replaceAll(`${process.cwd()}/`, ""))),
+    incomparable(quote(message.replaceAll(/^Error: | \(at .*|\?edits=\d+/g, "").replaceAll(`${process.cwd()}/`, ""))),
   );
   return (await unlessAborted(planning, context.signal)) ?? incomparable("the campaign was interrupted");
 }

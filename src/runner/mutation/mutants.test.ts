@@ -8,10 +8,10 @@ import { applyEdits, BugSchema } from "../../engine/harness/edits/bugs.ts";
 import { decode } from "../../engine/harness/suite/schema.ts";
 import { describeChange } from "../../engine/reporters/mutation/text.ts";
 import { COUNTERS_GLOBAL, type FileHits } from "../../instrumentation/counters.ts";
+import { withLoopLimits } from "../../instrumentation/loop-limits.ts";
 import { instrumentForCoverage } from "../coverage/instrument.ts";
 import { hashSource, type SourceFile } from "../coverage/sources.ts";
-import { endlessLoops } from "../tasks/mutant.ts";
-import { withLoopLimits } from "./loop-limits.ts";
+import { END_LOOP, endlessLoops } from "../tasks/mutant.ts";
 import { mutantsOf, sampleOf } from "./mutants.ts";
 import { retryCommandOf } from "./mutate.ts";
 import { definesProperties } from "./mutators.ts";
@@ -89,7 +89,7 @@ describe("mutants", () => {
     for (const mutant of mutants) {
       const source = mutatedSource(mutant);
       expect(source).not.toBe(TRICKY);
-      parse(withLoopLimits(FILE, source), { sourceType: "module", plugins: ["typescript"] });
+      parse(withLoopLimits(FILE.path, source, END_LOOP), { sourceType: "module", plugins: ["typescript"] });
       const { edits } = decode(BugSchema, parseYaml(renderBugFile(mutant, "raft", [])), "a bug");
       expect(applyEdits({ name: mutant.id, edits }, FILE.path, TRICKY)).toBe(source);
     }
@@ -109,7 +109,7 @@ describe("mutants", () => {
   });
 
   test("a limit ends an endless loop, and counts each execution of a loop apart", () => {
-    const run = (source: string) => new Function(withLoopLimits(FILE, source))();
+    const run = (source: string) => new Function(withLoopLimits(FILE.path, source, END_LOOP))();
     const before = endlessLoops();
     expect(() => run("do{}while(true)")).toThrow("does not end");
     expect(endlessLoops()).toBe(before + 1);

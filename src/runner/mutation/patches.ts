@@ -4,7 +4,8 @@ import { stringify } from "yaml";
 import { applyEdits, type Bug, type Edit, EditError, type Patch } from "../../engine/harness/edits/bugs.ts";
 import type { Mutant } from "../../engine/harness/results/mutation.ts";
 import { describeChange, placeOf } from "../../engine/reporters/mutation/text.ts";
-import { withLoopLimits } from "./loop-limits.ts";
+import { withLoopLimits } from "../../instrumentation/loop-limits.ts";
+import { END_LOOP } from "../tasks/mutant.ts";
 import type { PlannedMutant } from "./mutants.ts";
 
 export function mutatedSource({ file: { source }, start, end, replacement }: Mutant): string {
@@ -37,7 +38,8 @@ export function plainPatchOf(mutant: PlannedMutant): Patch {
 
 /** Returns a patch with the mutant, and with an iteration limit on each loop in its file. */
 export function guardedPatchOf(mutant: PlannedMutant): Patch {
-  return replacing(mutant.file, `mutant ${mutant.id} with limits`, withLoopLimits(mutant.file, mutatedSource(mutant)));
+  const source = withLoopLimits(mutant.file.path, mutatedSource(mutant), END_LOOP);
+  return replacing(mutant.file, `mutant ${mutant.id} with limits`, source);
 }
 
 /** A patch that changes nothing. It shows whether edits of a file work at all. */

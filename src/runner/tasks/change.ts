@@ -1,6 +1,6 @@
 /** The tasks that compare the machines of a suite with those of the base revision. */
 import { type CampaignPlan, scenarioOf } from "../../engine/harness/campaign/campaign.ts";
-import type { ChangePlan } from "../../engine/harness/change/effect.ts";
+import type { ChangePlan } from "../../engine/harness/campaign/change-effect.ts";
 import { findSmallestStep } from "../../engine/harness/change/smallest-step.ts";
 import { compareRun, RECORDER_GLOBAL, recorder, type Versions } from "../../engine/harness/change/step-comparer.ts";
 import { realOf } from "../../engine/harness/edits/variant.ts";

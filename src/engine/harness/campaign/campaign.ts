@@ -1,6 +1,5 @@
 import type { Search, WorldSearch } from "../../explorer/types.ts";
 import { addCounts, sumBy } from "../../simulator/collections.ts";
-import { addChangeTallies, type ChangePlan, type ChangeTally } from "../change/effect.ts";
 import { mergeScenarioPart } from "../edits/bugs.ts";
 import { causeKeyOf, normalizeMessage, placeOf } from "../run/cause.ts";
 import type { RunError } from "../run/condition-error.ts";
@@ -10,6 +9,7 @@ import { runSeedOf, sampleArbitrary } from "../suite/fast-check.ts";
 import type { Scenario } from "../suite/scenario.ts";
 import { decode } from "../suite/schema.ts";
 import type { AnySuite, Profile } from "../suite/suite.ts";
+import { addChangeTallies, type ChangePlan, type ChangeTally } from "./change-effect.ts";
 import { RunHashes } from "./run-hashes.ts";
 import type { SearchPlan } from "./search-plan.ts";
 import { type AttemptAddress, addSearchRows, type SearchRow } from "./search-rows.ts";

@@ -2,10 +2,10 @@
 import type { Effect, Input, MachineTypes, Step } from "../../../../models/kernel/index.ts";
 import type { Property } from "../../checkers/property.ts";
 import { messageDetail, type System } from "../../simulator/system.ts";
+import type { Level } from "../campaign/change-effect.ts";
 import { type ShrinkBudget, shrink } from "../shrinking/shrink.ts";
 import type { Scenario } from "../suite/scenario.ts";
 import type { AnySuite } from "../suite/suite.ts";
-import type { Level } from "./effect.ts";
 import { compareRun, type DifferingCall, StepComparer, type Versions, visibleEffectsOf } from "./step-comparer.ts";
 import { findDifference, formatValue, type ValueDifference } from "./values.ts";
 

@@ -5,11 +5,11 @@
 import type { Effect, MachineTypes, Step } from "../../../../models/kernel/index.ts";
 import { clearAllCaches } from "../../simulator/lru-cache.ts";
 import type { ProcessSpec, System } from "../../simulator/system.ts";
+import { ELSEWHERE, LEVEL, type Level, type RunEffect } from "../campaign/change-effect.ts";
 import { type AnyMachine, intercepted, type MachineCall, makeCall } from "../edits/machine-calls.ts";
 import { type RunOptions, type RunResult, runScenario } from "../run/run.ts";
 import type { Scenario } from "../suite/scenario.ts";
 import type { AnySuite } from "../suite/suite.ts";
-import { ELSEWHERE, LEVEL, type Level, type RunEffect } from "./effect.ts";
 import { findChangedShape, findDifference } from "./values.ts";
 
 /** The global variable through which instrumented code reaches {@link recorder}. */

@@ -2,7 +2,7 @@
 import * as Schema from "effect/Schema";
 import { addCounts, sortedByKey, sumBy } from "../../simulator/collections.ts";
 import { described, optional } from "../../simulator/schema.ts";
-import { smallerOf } from "../change/effect.ts";
+import { smallerOf } from "../campaign/change-effect.ts";
 
 const Count = Schema.Int;
 const Texts = Schema.Array(Schema.String);

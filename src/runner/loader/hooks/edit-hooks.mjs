@@ -21,6 +21,8 @@ const TOP = new URL("../../../../", import.meta.url).href;
 const OWN = ["compat", "models", "properties", "src"].map((folder) => `${TOP}${folder}/`);
 const IMPORT = /^(?:import|(?:import|export) (?!type )[^;"]*from) "([.#][^"]+)";$/gm;
 const PRODUCTS = `${TOP}src/entries/products.js`;
+/** The endings with which an import of TypeScript may be completed. */
+const ENDINGS = ["", ".ts", ".mts", ".tsx", ".js"];
 const scanned = new Set();
 
 /** @param {{ port: import("node:worker_threads").MessagePort }} data */
@@ -87,7 +89,11 @@ export async function resolve(specifier, context, nextResolve) {
   const number = editionOf(specifier) ?? editionOf(context.parentURL);
   if (number !== undefined && /^(?:\.|file:)/.test(specifier)) {
     const named = withoutQuery(new URL(specifier, context.parentURL).href);
-    if (isOnlyInEdition(named, number)) return { url: `${named}?edits=${number}`, shortCircuit: true };
+    const stems = [named, named.replace(/\.[cm]?jsx?$/, ""), `${named}/index`];
+    const removed = stems
+      .flatMap((stem) => ENDINGS.map((end) => stem + end))
+      .find((url) => isOnlyInEdition(url, number));
+    if (removed !== undefined) return { url: `${removed}?edits=${number}`, shortCircuit: true };
   }
   // Edits would not reach the modules that are loaded on demand, because `require` passes no query on.
   const resolved = await nextResolve(number !== undefined && specifier === "#products" ? PRODUCTS : specifier, context);

@@ -1,16 +1,17 @@
-import { applyInsertions, type Insertion } from "../../instrumentation/insertions.ts";
-import { childrenOf, LOOPS, parseSource, type SyntaxNode } from "../../instrumentation/syntax.ts";
-import { END_LOOP } from "../tasks/mutant.ts";
+import { applyInsertions, type Insertion } from "./insertions.ts";
+import { childrenOf, LOOPS, parseSource, type SyntaxNode } from "./syntax.ts";
 
 const ITERATIONS_MAX = 2_000_000;
 
 /**
  * Returns the source with an iteration limit on each loop, so that an endless loop throws. The watchdog would take far
  * longer, and a loop that fills an array can kill the whole process, not just its worker.
+ *
+ * @param atLimit the statements that end such a loop
  */
-export function withLoopLimits({ path }: { readonly path: string }, source: string): string {
+export function withLoopLimits(path: string, source: string, atLimit: string): string {
   const insertions: Insertion[] = [];
-  const check = `if(++$seatrialIterations>${ITERATIONS_MAX}){${END_LOOP}}`;
+  const check = `if(++$seatrialIterations>${ITERATIONS_MAX}){${atLimit}}`;
   /**
    * Inserts the iteration limit into all loops at or below a node.
    *

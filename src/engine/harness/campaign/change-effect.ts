@@ -1,7 +1,7 @@
 /** The effect of a change on runs: which changed functions they reach, and whether their steps differ from the base's. */
 import { addCounts } from "../../simulator/collections.ts";
-import type { NumberedRun } from "../campaign/campaign.ts";
 import type { Scenario } from "../suite/scenario.ts";
+import type { NumberedRun } from "./campaign.ts";
 
 /** The part of a campaign's plan that describes the change. It depends only on the seed and the two revisions. */
 export interface ChangePlan {
