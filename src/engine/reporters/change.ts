@@ -33,7 +33,7 @@ export function describeBehaviour({ reached, compared, differed, outside }: Chan
   return `${runs}${share}, ${differed === 0 ? "never differed" : `differed in ${formatCount(differed)}`}`;
 }
 
-export function describePlace({ name, file, line }: ChangeResult["values"][number]): string {
+function describePlace({ name, file, line }: ChangeResult["values"][number]): string {
   return `${name} (${file}:${line})`;
 }
 
