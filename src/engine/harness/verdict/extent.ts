@@ -3,7 +3,7 @@ import { formatCount, pluralize } from "../../narration/numbers.ts";
 import { joinNames } from "../../narration/text.ts";
 import { sumBy } from "../../simulator/collections.ts";
 import { boundOf } from "../campaign/fault-plan.ts";
-import { addSearchRows, lacksMainSearch } from "../campaign/search-rows.ts";
+import { addSearchRows, isDirected, lacksMainSearch } from "../campaign/search-rows.ts";
 import type { CampaignResult, SuiteResult } from "../results/result.ts";
 import { decideSuite } from "./decisions.ts";
 import { preexistingSuffix } from "./preexisting.ts";
@@ -17,7 +17,7 @@ export function extentOf({ suites, shard, component }: Pick<CampaignResult, "sui
   if (shard.of > 1) return `for part ${shard.index + 1} of ${shard.of}`;
   const unmet = suites.flatMap((suite) => decideSuite(suite, { shard }).unmet);
   if (suites.length === 0 || !suites.every(({ searches }) => lacksMainSearch(searches)))
-    return [...sizeOf(suites), ...limitsOf(unmet)].join(", ");
+    return [...sizeOf(suites), ...describeSharedTime(suites), ...limitsOf(unmet)].join(", ");
   // A campaign that is limited to a side search names that search, instead of everything that it has left out.
   const implied = [THE_CORPUS, ...otherComponents(component)];
   const others = unmet.filter(({ id, subject }) => id !== "search/attempted" && !implied.includes(subject));
@@ -38,6 +38,13 @@ function describeAttempts(suites: readonly SuiteResult[], component: string | un
   ).filter(({ attempts }) => attempts > 0);
   const made = joinNames(rows.map(({ attempts, noun }) => pluralize(attempts, noun)));
   return component === undefined ? made : `${made} of ${component}`;
+}
+
+/** If time limits a campaign, the attempts that are directed at a change take the place of others. */
+function describeSharedTime(suites: readonly SuiteResult[]): readonly string[] {
+  const isShared = ({ plannedRuns, searches = [] }: SuiteResult) =>
+    plannedRuns === null && searches.some(({ name, attempts }) => isDirected(name) && attempts > 0);
+  return suites.some(isShared) ? ["with a part of the time spent on the change"] : [];
 }
 
 function sizeOf(suites: readonly SuiteResult[]): readonly string[] {
