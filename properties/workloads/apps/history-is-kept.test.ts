@@ -129,3 +129,13 @@ test.each(["StatefulSet", "DaemonSet"])("a %s counts the revision that it has ju
   expect(createdAfterAdopting(1, 1)).toMatch("revision: expected 2, got 1");
   expect(createdAfterAdopting(2, 1)).toMatch("v2 has its template already");
 });
+
+test("a DaemonSet may renumber the cached copy of a revision that it has just adopted, but may not orphan its own", () => {
+  const owned = { ...webRevision("DaemonSet", 2), revision: 1 };
+  const orphan = withMeta(owned, { ownerReferences: [] });
+  const other = { ...webRevision("DaemonSet", 1), revision: 2 };
+  const renumbered = { ...orphan, revision: 3 };
+  const story = (cached: typeof orphan) => new SyncStory(historyIsKept, web("DaemonSet"), [cached, other]);
+  expect(story(orphan).patches(owned, {}).updates(renumbered).violated).toBeNull();
+  expect(story(owned).updates(renumbered).violated).toMatch("without its owner");
+});

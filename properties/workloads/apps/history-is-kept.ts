@@ -190,7 +190,18 @@ function wrongRevision(owner: Versioned, revisions: readonly ControllerRevision[
   const does = `writes ${written.metadata.name} as revision ${written.revision}`;
   if (!isOfTemplate(written)) return `${does}, which has another template`;
   const { labels, annotations } = written.metadata;
-  if (controllerOf(written)?.uid !== uidOf(owner) || !selects(owner.spec.selector, labels))
+  // A sync that has just adopted a revision still has the cached orphan, whose update then gets a conflict
+  // (daemon/update.go, controlledHistories).
+  const isCachedOrphan =
+    controllerOf(written) === undefined &&
+    revisions.some(
+      (one) =>
+        uidOf(one) === uidOf(written) &&
+        one.metadata.resourceVersion === written.metadata.resourceVersion &&
+        controllerOf(one) === undefined,
+    );
+  const isOwned = isCachedOrphan || controllerOf(written)?.uid === uidOf(owner);
+  if (!isOwned || !selects(owner.spec.selector, labels))
     return `${does}, without its owner or the labels of its selector`;
   // `kubectl rollout history` reads the cause of a change from them. A patch may leave an empty map, which Go omits.
   if (request.verb === "create" && !same(annotations ?? {}, owner.metadata.annotations ?? {}))
