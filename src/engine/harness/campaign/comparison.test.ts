@@ -70,7 +70,7 @@ describe("a violation", () => {
   });
 
   test.each<[Outcome, string]>([
-    [HOLDS, "holds at the base. In 9 variations of its timing, this failure occurs 0 times at the base and 9 times"],
+    [HOLDS, "holds at the base. In 4 variations of its timing, this failure occurs 0 times at the base and 4 times"],
     [{ ...FAILS, property: "q" }, "violates another property, q"],
     [{ ...FAILS, hash: "base", explanation: "nobody leads" }, "in another way: nobody leads"],
     [{ ...FAILS, kind: "known", hash: "found" }, "a known finding explains"],

@@ -98,6 +98,8 @@ export async function compareWithBase(found: ComparedRun, versions: Versions, is
     else same.count++;
     const counts = count(pairs);
     if (made >= VARIATIONS_MIN && (isScript ? isCommonAtBase(counts) : isBalanced(counts))) return conclude(true);
+    // The scenario and all its first variations fail only with the change. An old bug does that in at most 1 of 256 cases.
+    if (!isScript && made === VARIATIONS_MIN && counts.changeOnly > made) return conclude(false);
     if (counts.changeOnly >= CLEAR_LEAD + 3 * (counts.baseOnly + (isScript ? counts.both : 0))) return conclude(false);
     if (counts.baseOnly >= CLEAR_LEAD + 3 * counts.changeOnly)
       return conclude(false, " The base fails far more often, so it probably fails for another cause.");
