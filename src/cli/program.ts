@@ -149,7 +149,7 @@ function addMainRunOptions(command: Command): void {
     .option("--time <duration>", "run each suite for this long, such as 90s or 10m, or until --runs", durationOption)
     .option("--profile <name>", "the number and size of the runs, such as smoke, quick or ci", "quick")
     .option("--bail", "stop at the first violation")
-    .option("--base <revision>", "fail only for violations that this Git revision or folder does not have")
+    .option("--base <revision>", "test the change since this Git revision or folder, and fail only for new violations")
     .option("--shard <i/n>", "run only part i of n; seatrial report merges the parts", shardOption)
     .option("--coverage", "measure lines and branches, and write HTML, lcov and Cobertura reports")
     .option("--html", "write a page that shows each counterexample");
