@@ -40,6 +40,14 @@ test.each([
   expect((await detect(files, { scripts: { start, build: "tsc", go: "node build/main.js" } })).file).toBe(file);
 });
 
+test("a package's command starts its server if the start script names no file", async () => {
+  const files = {
+    "lib/run.js": `module.exports = () => { ${LISTENS} };`,
+    "lib/cli/bin.js": 'require("../run.js")();',
+  };
+  expect((await detect(files, { bin: "lib/cli/bin.js", scripts: { start: "node gone" } })).file).toBe("lib/cli/bin.js");
+});
+
 test("Express: routers with prefixes, guards and schemas", async () => {
   const routes = await routesOf({
     "server.js": `const app = require("express")();

@@ -61,7 +61,7 @@ const launchesIn = (project: Project) => startCommands(project).flatMap((command
 
 /**
  * Returns the programs of a project that listen for clients, the best candidate first: those that its scripts start,
- * then its main file, then all others. If no program listens, returns the programs that its scripts start.
+ * then its commands, its main file, and all others. If no program listens, returns the programs that its scripts start.
  *
  * @param directory the project's directory
  * @throws Error with the file and line that cannot be parsed, if the file is part of a program that the scripts start
@@ -69,8 +69,11 @@ const launchesIn = (project: Project) => startCommands(project).flatMap((command
 export async function detectServices(directory: string, manifest: PackageJson): Promise<readonly DetectedService[]> {
   const project = new Project(directory, manifest);
   const launches = launchesIn(project);
+  const { bin = {} } = manifest;
+  const commands = typeof bin === "string" ? [bin] : Object.values(bin ?? {});
   const named = [
     ...launches.map(({ file }) => file),
+    ...commands.map((path) => sourceOf(project, String(path))),
     sourceOf(project, manifest.main ?? "."),
     sourceOf(project, "bin/www"),
   ];
