@@ -1,7 +1,7 @@
 /**
  * Raft as a pure state machine. `step` takes a member's state and one input, and returns the next state with the
- * messages, disk writes and timers that follow from it. This file only dispatches: each rule is a function in the file
- * of its topic, and quotes the paper. A rule returns the next state, and appends its effects to `effects`.
+ * messages, disk writes and timers that follow from it. This file mostly dispatches: each rule is a function in the
+ * file of its topic, and quotes the paper. A rule returns the next state, and appends its effects to `effects`.
  */
 
 import { type Input, NO_EFFECTS, type Step, unreachable } from "../kernel/index.ts";

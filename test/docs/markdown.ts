@@ -64,7 +64,7 @@ export function anchors({ prose }: Page): string[] {
   });
 }
 
-export function toAnchor(heading: string): string {
+function toAnchor(heading: string): string {
   return heading
     .toLowerCase()
     .replace(/[^\p{L}\p{N} _-]/gu, "")

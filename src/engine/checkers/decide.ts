@@ -59,7 +59,7 @@ export function limitsOf(unmet: readonly UnmetObligation[]): readonly string[] {
   const subjectsOf = (group: readonly UnmetObligation[]) => group.map(({ subject }) => subject);
   const byRow = [...groupBy(unmet, ({ id }) => id).values()];
   const missing = new Set(byRow.flatMap((group) => group[0]!.row.without?.([...new Set(subjectsOf(group))]) ?? []));
-  // Rows that share their wording are counted together.
+  // Rows that have the same function in `with` are counted together, as in "with 3 properties untested".
   const wordings = new Set(unmet.flatMap(({ row }) => row.with ?? []));
   const others = [...wordings].map((words) => words(subjectsOf(unmet.filter(({ row }) => row.with === words))));
   return [

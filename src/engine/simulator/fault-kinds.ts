@@ -1,7 +1,7 @@
 /**
  * Defines every kind of fault: its schema and how it is injected. To add a kind, append it to {@link FaultSchema}. The
  * compiler then asks for its injection here, its text in `narration/faults.ts` and its generator in
- * `generators/fault-arbitrary.ts`. A fault that affects a whole host also belongs in {@link HOST_FAULTS}.
+ * `generators/fault-arbitrary.ts`. It may also belong in {@link HOST_FAULTS} or one of the lists beside it.
  */
 import * as Schema from "effect/Schema";
 import type { MachineTypes, ProcessId } from "../../../models/kernel/index.ts";
@@ -197,6 +197,12 @@ const HOST_FAULTS: ReadonlySet<Fault["kind"]> = new Set(["crash", "crashByFile",
 export function affectsHost({ kind }: ProcessFault): boolean {
   return HOST_FAULTS.has(kind);
 }
+
+/** Faults that change only the time of events. An exhaustive search covers them, because it tries every order. */
+export const TIMING_FAULTS: readonly Fault["kind"][] = ["slow", "slowDisk", "hungDisk"];
+
+/** Faults of clocks. An exhaustive search covers them too, unless a machine reads its clock. */
+export const CLOCK_FAULTS: readonly Fault["kind"][] = ["clockRate", "clockJump"];
 
 const STOPPING_FAULTS = ["crash", "crashByFile", "kill", "corrupt", "fullDisk", "terminate"] as const;
 

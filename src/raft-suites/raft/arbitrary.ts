@@ -9,13 +9,12 @@ import { chaosDuration, clockDriftMax, inTimeOrder, raftConfig, weighted } from 
 import {
   CLOCK_RATES,
   CLOCK_RATES_OF_LEASES,
-  COMMON_FAULTS,
   type FaultContext,
   RAFT_POINTS,
 } from "../../engine/generators/fault-arbitrary.ts";
 import { type Arbitrary, fc } from "../../engine/harness/suite/fast-check.ts";
 import type { Profile } from "../../engine/harness/suite/suite.ts";
-import type { Fault } from "../../engine/simulator/faults.ts";
+import { FAULT_KINDS, type Fault } from "../../engine/simulator/faults.ts";
 import { withQuietEnding } from "../shared/quiet-endings.ts";
 import { operationTime, paced, type RaftSwarm, scenarioOnRaft, sometimesAt } from "../shared/raft-scenario.ts";
 import { raftEpisodeArbitrary } from "./episodes.ts";
@@ -24,11 +23,22 @@ import { memberIdsOf, type RaftOperation, type RaftScenario, type RaftSystemSpec
 /** The kinds of operation that a run may have beside proposals, which every run has. */
 const OPERATION_KINDS = ["read", "changeMembership", "leaveJoint", "transferLeadership"] as const;
 
-/**
- * The kinds of fault in the Raft suite. Connection faults are omitted, because members send datagrams, which are never
- * refused. Faults that need unsynced writes in two files are omitted, because members wait for each fsync.
- */
-export const RAFT_FAULTS: readonly Fault["kind"][] = [...COMMON_FAULTS, "partial", "hungDisk"];
+/** The kinds of fault that would test nothing new in a Raft member. */
+const UNFIT_FAULTS: readonly Fault["kind"][] = [
+  // Members send datagrams, and have no connections.
+  "refuse",
+  "reset",
+  "halfOpen",
+  // Members wait for each fsync, so they never have unsynced writes in two files.
+  "crashByFile",
+  // Only a program handles signals and the errors of file calls.
+  "terminate",
+  "rollingRestart",
+  "diskError",
+];
+
+/** The kinds of fault in the Raft suite. A new kind of the simulator is among them, unless it is listed as unfit. */
+export const RAFT_FAULTS: readonly Fault["kind"][] = FAULT_KINDS.filter((kind) => !UNFIT_FAULTS.includes(kind));
 
 /**
  * The names of the observations (notes) that a Raft member emits in the middle of a transition, such as an election.

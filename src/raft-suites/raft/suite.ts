@@ -36,7 +36,9 @@ const timedSuite: SuiteOf<RaftSuiteTypes, RaftScenario> = {
       long: { chaosMsMax: 120_000, operationsMax: 200, faultsMax: 40, episodesMax: 20 },
     },
   ),
+  // The members of this suite run the application `chain`, so the results of their replies can be checked too.
   properties: raftProperties.map((one) => (one === consistentReplies ? consistentRepliesOfChain : one)),
+  // Each rule of the model emits a named note. Coverage counts the notes, and faults can wait for them.
   rules: RAFT_NOTES,
   notes: { system: raftSystem, names: RAFT_NOTES },
   arbitrary: raftScenario,
@@ -44,12 +46,13 @@ const timedSuite: SuiteOf<RaftSuiteTypes, RaftScenario> = {
   system: raftSystem,
   perform,
   probe,
+  // A run need not converge if it has a liveness exemption, such as a lost quorum.
   excuse: findExemption,
   narrator: () => new RaftNarrator(),
   simplify: simplerSystems,
 };
 
-/** Raft alone, with every fault of the simulator. */
+/** Raft alone, with every fault of the simulator that can affect it. */
 export const raftSuite: SuiteOf<RaftSuiteTypes, RaftScenario> = {
   ...timedSuite,
   rounds: raftRounds,

@@ -2,8 +2,7 @@ import { describe, expect, test } from "vitest";
 import { sampleSize } from "../../../test/long-cases.ts";
 import { sampleArbitrary } from "../../engine/harness/suite/fast-check.ts";
 import { validate } from "../../engine/harness/suite/schema.ts";
-import { FAULT_KINDS } from "../../engine/simulator/faults.ts";
-import { storeScenario } from "./arbitrary.ts";
+import { STORE_FAULTS, storeScenario } from "./arbitrary.ts";
 import { PLACEHOLDER_VALUE } from "./operation-maker.ts";
 import { clientIdsOf, memberIdsOf, type StoreOperation, StoreScenarioSchema } from "./scenario.ts";
 import { storeSuite } from "./suite.ts";
@@ -134,9 +133,7 @@ describe("a generated scenario", () => {
 });
 
 describe("generated scenarios differ in kind", () => {
-  test.each(
-    FAULT_KINDS.filter((kind) => !["terminate", "rollingRestart", "reset", "halfOpen", "diskError"].includes(kind)),
-  )("%s is in some, and not in all", (kind) => {
+  test.each(STORE_FAULTS)("%s is in some, and not in all", (kind) => {
     const having = share(({ faults }) => faults.some((fault) => fault.kind === kind));
     expect(having).toBeGreaterThan(0.05);
     expect(having).toBeLessThan(0.9);

@@ -28,7 +28,7 @@ import { clientIdsOf, memberIdsOf, type StoreOperation, type StoreScenario, type
  * The kinds of fault in the store suite. The kinds from `terminate` on are for programs, which handle SIGTERM and have
  * TCP connections. New kinds are appended, so they do not change this suite's runs.
  */
-const KINDS = FAULT_KINDS.slice(0, FAULT_KINDS.indexOf("terminate"));
+export const STORE_FAULTS = FAULT_KINDS.slice(0, FAULT_KINDS.indexOf("terminate"));
 
 /** The subset of features that one run uses (swarm testing), so that runs differ in kind and not only in detail. */
 interface Swarm extends RaftSwarm<StoreSystemSpec> {
@@ -74,7 +74,7 @@ export function storeScenarioWith(
 function swarm(profile: Profile, system = systemSpec): Arbitrary<Swarm> {
   return fc.noBias(
     fc.record({
-      faults: fc.subarray(KINDS, { minLength: 0 }),
+      faults: fc.subarray(STORE_FAULTS, { minLength: 0 }),
       operations: fc.subarray([...OPERATION_KINDS], { minLength: 0 }),
       episodes: fc.subarray([...EPISODE_KINDS], { minLength: 1 }),
       chaosMs: chaosDuration(3000, profile),

@@ -3,7 +3,7 @@ import { performance } from "node:perf_hooks";
 import type { Violation } from "../../engine/harness/run/run.ts";
 import { SHRINK_BUDGET } from "../../engine/harness/shrinking/shrink.ts";
 import { NO_OUTCOME, type Trial, type TrialOutcome } from "../../engine/harness/shrinking/shrink-trial.ts";
-import { type Counterexample, type Search, Shrinker } from "../../engine/harness/shrinking/shrinker.ts";
+import { type Counterexample, Shrinker, type TrialList } from "../../engine/harness/shrinking/shrinker.ts";
 import type { AnySuite } from "../../engine/harness/suite/suite.ts";
 import { formatCount, pluralize } from "../../engine/narration/numbers.ts";
 import { HIDDEN } from "../../engine/narration/redactor.ts";
@@ -54,7 +54,7 @@ export async function finishViolation(
   const shrinker = new Shrinker(suite, found, task.budget ?? SHRINK_BUDGET, true);
   let stoppedBy = null as "time" | "interrupt" | null;
   const isOver = () => secondsSince(started) > secondsMax + Math.max(OVERTIME.secondsMin, OVERTIME.share * secondsMax);
-  const goesOn = ({ isVerifying }: Search) => {
+  const goesOn = ({ isVerifying }: TrialList) => {
     const seconds = secondsSince(started);
     // The final runs are part of the time, but the search gets at least half of it.
     const finalSeconds = (FINAL_RUNS * found.events * seconds) / Math.max(1, shrinker.events);
@@ -97,14 +97,14 @@ interface Lanes {
   run(trial: Trial, cancelled: SharedArrayBuffer): Promise<TrialOutcome>;
   /** The number of trials to run at once. */
   width(): number;
-  goesOn(search: Search): boolean;
+  goesOn(search: TrialList): boolean;
 }
 
 /**
  * Runs several trials at once, but takes their outcomes in order, and cancels those after the first that fails. So the
  * number of workers changes only the time. Returns false if the search was ended early, with its running trials.
  */
-async function runSearch(suite: AnySuite, search: Search, { run, width, goesOn }: Lanes): Promise<boolean> {
+async function runSearch(suite: AnySuite, search: TrialList, { run, width, goesOn }: Lanes): Promise<boolean> {
   const trials = search.trials[Symbol.iterator]();
   const cancelled = new SharedArrayBuffer(4);
   const running: { readonly trial: Trial; readonly outcome: Promise<TrialOutcome> }[] = [];

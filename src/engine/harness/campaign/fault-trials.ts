@@ -1,7 +1,7 @@
 /** Tells a kind of fault that a campaign has missed by chance from one that cannot be injected into its system. */
 
 import { type ObligationCounts, unmetCounts } from "../../checkers/obligations.ts";
-import type { Fault } from "../../simulator/faults.ts";
+import { CLOCK_FAULTS, type Fault, TIMING_FAULTS } from "../../simulator/fault-kinds.ts";
 import { beyondScripts } from "../../simulator/script/schema.ts";
 import { runScenario } from "../run/run.ts";
 import { sampleArbitrary } from "../suite/fast-check.ts";
@@ -13,11 +13,6 @@ import type { CampaignPlan, NumberedSearch, RunTotals } from "./campaign.ts";
 const DRAWS = 400;
 /** The most of them that run for one kind of fault. */
 export const TRIALS_MAX = 25;
-
-/** These faults change only the time of events, and an exhaustive search tries every order. */
-const TIMING_FAULTS: readonly Fault["kind"][] = ["slow", "slowDisk", "hungDisk"];
-/** The same is true of these, unless a machine reads its clock. */
-const CLOCK_FAULTS: readonly Fault["kind"][] = ["clockRate", "clockJump"];
 
 /** Returns the kinds of fault that a suite lists, and that none of these runs has injected. */
 export function missedFaultsOf({ listedFaults = [] }: AnySuite, { struck }: RunTotals): readonly Fault["kind"][] {

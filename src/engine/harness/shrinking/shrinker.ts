@@ -28,14 +28,15 @@ export interface Counterexample {
  * Trials of which the first failing one is wanted. The caller passes their outcomes to `take` in order, until that
  * returns true. It may run later trials ahead of time, because reading `trials` changes nothing.
  */
-export interface Search {
+export interface TrialList {
   readonly trials: Iterable<Trial>;
   take(this: void, trial: Trial, outcome: TrialOutcome): boolean;
-  /** Whether the search verifies what was found so far, and so must go on after {@link Shrinker.stop}. */
+  /** Whether the list verifies what was found so far, and so must go on after {@link Shrinker.stop}. */
   readonly isVerifying: boolean;
 }
 
-type Step<T = void> = Generator<Search, T, void>;
+/** A part of shrinking. It yields the trials that it needs, and continues when their outcomes have been taken. */
+type Stage<T = void> = Generator<TrialList, T, void>;
 
 /** A candidate must fail within EVENTS_FACTOR times the events of the simplest scenario so far, plus EVENTS_MIN. */
 const EVENTS_FACTOR = 1.5;
@@ -44,7 +45,10 @@ const EVENTS_MIN = 500;
 /** The further events that a run may need to reach the time limit for convergence. */
 const LIVENESS_EVENTS = 100_000;
 
-/** The latest time of the violation in a hasty trial: DELAY_FACTOR times its time so far, plus DELAY_US. */
+/**
+ * An expensive trial is given up if its violation is much later than that of the simplest scenario so far. Its deadline
+ * is DELAY_FACTOR times that time, plus DELAY_US.
+ */
 const DELAY_FACTOR = 1.25;
 const DELAY_US = 2_000_000;
 
@@ -97,7 +101,7 @@ export class Shrinker {
   /** The only properties that trials check, or null for all. */
   #properties: readonly string[] | null = null;
   /** Whether trials are given up soon after the time of the violation. */
-  #isHasty = true;
+  #hasDeadline = true;
   /** The scenarios that were adopted after `proven`. The last one is the simplest. */
   #adopted: Counterexample[] = [];
   /** The candidates that were run, as JSON. */
@@ -128,7 +132,7 @@ export class Shrinker {
     this.exhausted = true;
   }
 
-  *searches(): Step {
+  *searches(): Stage {
     yield* this.#findNeededOperations();
     yield* this.#shortenSettle();
     for (let late = 0; late < LATE_VERIFICATIONS_MAX; late += Number(this.exhausted)) {
@@ -140,7 +144,7 @@ export class Shrinker {
   }
 
   /** Removes most of the scenario in a few runs, if the violation allows that. */
-  *#focus(): Step {
+  *#focus(): Stage {
     const { scenario, violation } = this.best;
     const hints = isScripted(scenario) ? undefined : this.#suite.shrinkHints;
     if (hints) yield* this.#adoptFirst(hints.focus(steps.cutAt(scenario, violation), this.#text()));
@@ -154,15 +158,15 @@ export class Shrinker {
   }
 
   /** Runs each step once. Returns whether another round may find more. */
-  *#round(isFirst: boolean): Step<boolean> {
+  *#round(isFirst: boolean): Stage<boolean> {
     const suite = this.#suite;
     const hints = suite.shrinkHints;
     const before = this.best;
     const script = isScripted(before.scenario) ? before.scenario : null;
     if (script) yield* this.#reduceScript(script);
-    this.#isHasty = isFirst;
+    this.#hasDeadline = isFirst;
     yield* this.#reduce(steps.actionsOf(this.best.scenario), isFirst, false);
-    this.#isHasty = true;
+    this.#hasDeadline = true;
     // The runs of a suite with hints are expensive, and its other steps rarely find more unless an action has gone.
     if (hints && !isFirst && this.best === before) return false;
     if (!hints || this.best !== before) this.#rejectedEdits.clear();
@@ -189,7 +193,7 @@ export class Shrinker {
     return `${explanation} ${JSON.stringify(evidence)}`;
   }
 
-  *#cut(): Step {
+  *#cut(): Stage {
     const { scenario, violation } = this.best;
     if (!isScripted(scenario)) return void (yield* this.#adoptFirst([steps.cutAt(scenario, violation)]));
     const { loop: _loop, ...schedule } = scenario.schedule;
@@ -201,7 +205,7 @@ export class Shrinker {
   }
 
   /** Removes events of a script until none can go, and simplifies the others. */
-  *#reduceScript(scenario: ScriptedScenario): Step {
+  *#reduceScript(scenario: ScriptedScenario): Stage {
     const keep = (kept: ReturnType<typeof linesOf>) => withLines(scenario, kept);
     let lines = yield* this.#reduce({ parts: linesOf(scenario), keep }, true, false);
     for (let i = 0; i < lines.length; i++) {
@@ -227,7 +231,7 @@ export class Shrinker {
    *
    * @param inChunks false if most parts are known to be needed, so that only single ones are worth trying
    */
-  *#reduce<T>(removable: RemovableParts<Scenario, T>, inChunks: boolean, isMinor = true): Step<readonly T[]> {
+  *#reduce<T>(removable: RemovableParts<Scenario, T>, inChunks: boolean, isMinor = true): Stage<readonly T[]> {
     const { parts } = removable;
     let at = steps.firstRemoval(parts, inChunks ? parts.length : 1);
     for (;;) {
@@ -238,11 +242,11 @@ export class Shrinker {
   }
 
   /** Adopts simpler scenarios, and starts over after each one. */
-  *#simplify(simpler: (scenario: Scenario) => Iterable<Scenario>): Step {
+  *#simplify(simpler: (scenario: Scenario) => Iterable<Scenario>): Stage {
     while ((yield* this.#first(simpler(this.best.scenario), (scenario) => scenario, true)) !== null);
   }
 
-  #adoptFirst(candidates: Iterable<Scenario>): Step<Scenario | null> {
+  #adoptFirst(candidates: Iterable<Scenario>): Stage<Scenario | null> {
     return this.#first(candidates, (scenario) => scenario, false);
   }
 
@@ -251,7 +255,7 @@ export class Shrinker {
    *
    * @param isMinor whether the edits remove no fault or operation. Such an edit is not tried again once it was rejected
    */
-  *#first<T>(candidates: Iterable<T>, scenarioOf: (one: T) => Scenario | null, isMinor: boolean): Step<T | null> {
+  *#first<T>(candidates: Iterable<T>, scenarioOf: (one: T) => Scenario | null, isMinor: boolean): Stage<T | null> {
     if (this.exhausted) return null;
     const best = this.best.scenario;
     const seen = new Set<string>();
@@ -287,7 +291,7 @@ export class Shrinker {
    * A liveness property may rely on the operations that every generated run has. Without them, a scenario would go on
    * failing after a fix. They are kept if a run without faults fails with none of them, or only with a part of them.
    */
-  *#findNeededOperations(): Step {
+  *#findNeededOperations(): Stage {
     const { scenario, events } = this.proven;
     const usual = this.#usualOperations(scenario);
     const properties = this.#suite.properties.filter(({ kind }) => kind === "eventually").map(({ id }) => id);
@@ -300,7 +304,7 @@ export class Shrinker {
     if (isNeeded) this.#neededOperations = usual.length;
   }
 
-  *#violates(trial: Trial): Step<boolean> {
+  *#violates(trial: Trial): Stage<boolean> {
     return this.#hasBudget() && (yield* this.#run(trial, false)).result?.verdict.kind === "violated";
   }
 
@@ -312,7 +316,7 @@ export class Shrinker {
    * A liveness violation is detected only at the time limit for convergence, and waiting for that is most of the run.
    * So trials get the shortest of a few limits at which the original scenario has its symptom.
    */
-  *#shortenSettle(): Step {
+  *#shortenSettle(): Stage {
     if (!this.#isLiveness()) return;
     const { pollMs, stayPolls } = this.#suite.settle ?? DEFAULT_SETTLE;
     const { scenario } = this.proven;
@@ -322,7 +326,7 @@ export class Shrinker {
   }
 
   /** Whether the best scenario passes all checks. If not, makes trials stricter, and returns to an earlier scenario. */
-  *#verify(): Step<boolean> {
+  *#verify(): Stage<boolean> {
     if (this.#adopted.length === 0) return true;
     const scenario = steps.withChaosOf(this.best.scenario, this.#chaosMs);
     const wasShorter = scenario !== this.best.scenario || this.#isShortened(scenario);
@@ -356,7 +360,7 @@ export class Shrinker {
   }
 
   /** Bisects the adopted scenarios, and drops those after the last one that fails in a stricter trial. */
-  *#retreat(): Step {
+  *#retreat(): Stage {
     let good = -1;
     let bad = this.#adopted.length - 1;
     while (bad - good > 1) {
@@ -372,7 +376,7 @@ export class Shrinker {
       this.#tried.delete(JSON.stringify(scenario));
   }
 
-  *#run(trial: Trial, isVerifying = trial.isRecorded !== true): Step<TrialOutcome> {
+  *#run(trial: Trial, isVerifying = trial.isRecorded !== true): Stage<TrialOutcome> {
     let taken = NO_OUTCOME;
     const take = (_trial: Trial, outcome: TrialOutcome) => {
       this.#charge(outcome);
@@ -396,9 +400,9 @@ export class Shrinker {
     };
   }
 
-  /** Only the runs of a suite with hints are expensive enough for hasty trials. */
+  /** Only the runs of a suite with hints are expensive enough for a deadline. */
   #deadline(): Pick<Trial, "untilUs"> {
-    if (this.#suite.shrinkHints === undefined || !this.#isHasty || this.#isLiveness()) return {};
+    if (this.#suite.shrinkHints === undefined || !this.#hasDeadline || this.#isLiveness()) return {};
     return { untilUs: DELAY_FACTOR * this.best.violation.atUs + DELAY_US };
   }
 
