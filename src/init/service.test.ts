@@ -48,6 +48,11 @@ test("a package's command starts its server if the start script names no file", 
   expect((await detect(files, { bin: "lib/cli/bin.js", scripts: { start: "node gone" } })).file).toBe("lib/cli/bin.js");
 });
 
+test("a main file that listens goes before a command that imports it", async () => {
+  const files = { "server.js": LISTENS, "bin/migrate.js": 'require("../server.js");' };
+  expect((await detect(files, { main: "server.js", bin: { migrate: "bin/migrate.js" } })).file).toBe("server.js");
+});
+
 test("Express: routers with prefixes, guards and schemas", async () => {
   const routes = await routesOf({
     "server.js": `const app = require("express")();

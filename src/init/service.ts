@@ -61,7 +61,7 @@ const launchesIn = (project: Project) => startCommands(project).flatMap((command
 
 /**
  * Returns the programs of a project that listen for clients, the best candidate first: those that its scripts start,
- * then its commands, its main file, and all others. If no program listens, returns the programs that its scripts start.
+ * then its main file, its commands, and all others. If no program listens, returns the programs that its scripts start.
  *
  * @param directory the project's directory
  * @throws Error with the file and line that cannot be parsed, if the file is part of a program that the scripts start
@@ -73,9 +73,9 @@ export async function detectServices(directory: string, manifest: PackageJson): 
   const commands = typeof bin === "string" ? [bin] : Object.values(bin ?? {});
   const named = [
     ...launches.map(({ file }) => file),
-    ...commands.map((path) => sourceOf(project, String(path))),
     sourceOf(project, manifest.main ?? "."),
     sourceOf(project, "bin/www"),
+    ...commands.map((path) => sourceOf(project, String(path))),
   ];
   const found: DetectedService[] = [];
   const seen = new Set<string | null>([null]);
