@@ -138,6 +138,11 @@ describe("a violation that the base explains in other words", () => {
     expect(await compare(() => OLD, inTurn(CHANGED, CHANGED, FAILS))).toMatchObject({ isPreexisting: true });
   });
 
+  test("is pre-existing if only its fifth variation is identical", async () => {
+    const change = inTurn(CHANGED, CHANGED, CHANGED, CHANGED, FAILS);
+    expect(await compare(() => OLD, change)).toMatchObject({ isPreexisting: true });
+  });
+
   test("is new if the change still has the old words for another violation", async () => {
     expect(await compare(() => OLD, inTurn(FAILS, OLD, CHANGED, CHANGED))).toMatchObject({ isPreexisting: false });
   });

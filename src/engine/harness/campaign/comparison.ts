@@ -98,8 +98,10 @@ export async function compareWithBase(found: ComparedRun, versions: Versions, is
     else same.count++;
     const counts = count(pairs);
     if (made >= VARIATIONS_MIN && (isScript ? isCommonAtBase(counts) : isBalanced(counts))) return conclude(true);
-    // The scenario and all its first variations fail only with the change. An old bug does that in at most 1 of 256 cases.
-    if (!isScript && made === VARIATIONS_MIN && counts.changeOnly > made) return conclude(false);
+    // The scenario and all its first variations fail with the change, and hold at the base. An old bug that is equally
+    // frequent in both versions does that in at most 1 of 256 cases.
+    const isUnanimous = counts.changeOnly > made && pairs.every(({ atBase }) => atBase.kind === "holds");
+    if (!isScript && made === VARIATIONS_MIN && isUnanimous) return conclude(false);
     if (counts.changeOnly >= CLEAR_LEAD + 3 * (counts.baseOnly + (isScript ? counts.both : 0))) return conclude(false);
     if (counts.baseOnly >= CLEAR_LEAD + 3 * counts.changeOnly)
       return conclude(false, " The base fails far more often, so it probably fails for another cause.");
