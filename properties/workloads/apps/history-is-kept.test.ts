@@ -131,11 +131,13 @@ test.each(["StatefulSet", "DaemonSet"])("a %s counts the revision that it has ju
 });
 
 test("a DaemonSet may renumber the cached copy of a revision that it has just adopted, but may not orphan its own", () => {
-  const owned = { ...webRevision("DaemonSet", 2), revision: 1 };
-  const orphan = withMeta(owned, { ownerReferences: [] });
+  const owned = withMeta({ ...webRevision("DaemonSet", 2), revision: 1 }, { resourceVersion: "8" });
+  const orphan = withMeta(owned, { ownerReferences: [], resourceVersion: "7" });
   const other = { ...webRevision("DaemonSet", 1), revision: 2 };
   const renumbered = { ...orphan, revision: 3 };
   const story = (cached: typeof orphan) => new SyncStory(historyIsKept, web("DaemonSet"), [cached, other]);
   expect(story(orphan).patches(owned, {}).updates(renumbered).violated).toBeNull();
   expect(story(owned).updates(renumbered).violated).toMatch("without its owner");
+  const afterAdoption = withMeta(renumbered, { resourceVersion: "8" });
+  expect(story(orphan).patches(owned, {}).updates(afterAdoption).violated).toMatch("without its owner");
 });
