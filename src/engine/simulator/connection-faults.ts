@@ -1,10 +1,8 @@
 /** Injects the faults that break a single TCP connection while both of its processes stay up. */
 import type { MachineTypes, ProcessId } from "../../../models/kernel/index.ts";
-import type { ConnectionFault, Fault, FaultTargets, HealFault } from "./fault-kinds.ts";
+import type { ConnectionFault, FaultTargets, HealFault } from "./fault-kinds.ts";
 import type { OpenConnection } from "./system.ts";
 import type { World } from "./world.ts";
-
-export const CONNECTION_FAULTS: readonly Fault["kind"][] = ["reset", "halfOpen"];
 
 /**
  * Breaks one connection of the given processes. Returns its two processes and the function that ends the fault, or null

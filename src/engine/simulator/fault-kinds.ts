@@ -204,6 +204,12 @@ export const TIMING_FAULTS: readonly Fault["kind"][] = ["slow", "slowDisk", "hun
 /** Faults of clocks. An exhaustive search covers them too, unless a machine reads its clock. */
 export const CLOCK_FAULTS: readonly Fault["kind"][] = ["clockRate", "clockJump"];
 
+/** Faults of a disk that count as injected only when `faultTally.affect` reports a call that they have affected. */
+export const DISK_CALL_FAULTS: readonly Fault["kind"][] = ["fullDisk", "diskError", "slowDisk", "hungDisk"];
+
+/** Faults of a single TCP connection. */
+export const CONNECTION_FAULTS: readonly Fault["kind"][] = ["reset", "halfOpen"];
+
 const STOPPING_FAULTS = ["crash", "crashByFile", "kill", "corrupt", "fullDisk", "terminate"] as const;
 
 /** Whether a fault has one target, and may stop it if it is a state machine. */

@@ -1,7 +1,5 @@
 import type { ProcessId } from "../../../models/kernel/index.ts";
-import type { Fault } from "./fault-kinds.ts";
-
-const DISK_CALL_FAULTS: readonly Fault["kind"][] = ["fullDisk", "diskError", "slowDisk", "hungDisk"];
+import { DISK_CALL_FAULTS, type Fault } from "./fault-kinds.ts";
 
 /** Whether a fault has no effect unless its target makes a certain call while it is active. */
 export function needsCall(fault: Fault): boolean {

@@ -7,7 +7,7 @@ import { variationsFor, variationsOfRun, withVariations } from "../../api/kernel
 import { type Arbitrary, fc } from "../../engine/harness/suite/fast-check.ts";
 import type { Profile } from "../../engine/harness/suite/suite.ts";
 import { formatMicros } from "../../engine/narration/text.ts";
-import { CONNECTION_FAULTS } from "../../engine/simulator/connection-faults.ts";
+import { CONNECTION_FAULTS } from "../../engine/simulator/fault-kinds.ts";
 import type { ProgramTypes } from "../sandbox/node/machine.ts";
 import {
   type Actions,
