@@ -7,22 +7,33 @@ import type { Job } from "./strategy.ts";
 
 const JOB = { run: 0, generate: (work: () => unknown) => work(), goesOn: () => true };
 
-/** Returns the number of attempts of each component, if its runs reach these levels. */
-function attemptsWith(levels: readonly Level[]): readonly number[] {
-  const made = levels.map(() => 0);
+/** Returns the component of each attempt, if the runs of the components reach these levels. */
+function orderWith(levels: readonly Level[], folders: readonly string[] = []): readonly number[] {
+  const order: number[] = [];
   const components = Object.fromEntries(levels.map((_, index) => [index, fc.constant({ index })]));
   const job = {
     ...JOB,
-    plan: { seed: 1 },
+    plan: { seed: 1, change: { folders } },
     suite: { properties: [{}], componentRuns: { components, count: () => 40 } },
     execute({ index }: { readonly index: number }) {
-      made[index]!++;
+      order.push(index);
       return { effect: { level: levels[index] } };
     },
   };
   for (const attempt of directedComponentRuns.attempts(job as unknown as Job)) void attempt.make();
-  return made;
+  return order;
 }
+
+function attemptsWith(levels: readonly Level[]): readonly number[] {
+  const order = orderWith(levels);
+  return levels.map((_, index) => order.filter((one) => one === index).length);
+}
+
+test("a component with the name of a changed folder goes first, and the others are still tried", () => {
+  const order = orderWith([LEVEL.none, LEVEL.function], ["1"]);
+  expect(order.indexOf(0)).toBe(100);
+  expect(orderWith([LEVEL.function, LEVEL.none], ["1"]).slice(0, 3)).toEqual([1, 0, 0]);
+});
 
 test("a component that differs gets more attempts than one that reaches the change, and others get hardly any", () => {
   const [unrelated, reaching, differing] = attemptsWith([LEVEL.none, LEVEL.function, LEVEL.effects]);

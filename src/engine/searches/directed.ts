@@ -26,10 +26,11 @@ const BUDGETS: Readonly<Record<Level, number>> = { 0: 0.75, 1: 1.5, 2: 3, 3: 5, 
 const PERIOD = 4;
 
 /**
- * The attempts that each component seems to have had at the start. A component that reaches the change thus gets ten
- * attempts before the next untried one gets its first, which is slow because its code is cold.
+ * The attempts that each component seems to have had at the start. The first attempt of a component is slow, because its
+ * code is cold. So a component that reaches the change gets ten attempts before the next likely one gets its first, and a
+ * hundred before an unlikely one does. A component is unlikely if only others have the name of a changed folder.
  */
-const HEAD_START = 0.1;
+const HEAD_START = { likely: 0.1, unlikely: 1 };
 
 /** The fewest attempts of a run number, for each component. */
 const ATTEMPTS_MIN = 2;
@@ -45,8 +46,13 @@ export const directedComponentRuns: Strategy = {
     const { suite, plan, run } = job;
     if (run % PERIOD !== 0) return;
     const { arbitrary, components = { all: arbitrary }, count } = suite.componentRuns!;
-    const sources = Object.values(components).map((one) => ({ arbitrary: one, made: 0, level: LEVEL.none as Level }));
-    const debtOf = ({ made, level }: (typeof sources)[number]) => (made + HEAD_START) / WEIGHTS[level];
+    const named = Object.keys(components).filter((name) => plan.change!.folders.includes(name));
+    const sources = Object.entries(components).map(([name, one]) => ({
+      arbitrary: one,
+      made: named.length === 0 || named.includes(name) ? HEAD_START.likely : HEAD_START.unlikely,
+      level: LEVEL.none as Level,
+    }));
+    const debtOf = ({ made, level }: (typeof sources)[number]) => made / WEIGHTS[level];
     const unit = count(plan.profile) / (run === 0 ? 1 : PERIOD);
     const budget = () => Math.max(ATTEMPTS_MIN * sources.length, ...sources.map(({ level }) => unit * BUDGETS[level]));
     for (let made = 0; made < budget() && job.goesOn(); made++) {

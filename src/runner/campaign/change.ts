@@ -1,6 +1,7 @@
 /** Plans the comparison of a suite's steps with those of the base revision, and builds its part of the result. */
 import { createHash } from "node:crypto";
 import { realpathSync } from "node:fs";
+import { basename, dirname } from "node:path";
 import process from "node:process";
 import { pathToFileURL } from "node:url";
 import type { CampaignPlan } from "../../engine/harness/campaign/campaign.ts";
@@ -76,7 +77,7 @@ async function findChange(
   const ofHarness = harness.flatMap(({ file, before }) => (before === null ? [] : [[urlOf(file), before]]));
   const sources = { instrumented: code.instrumented, base: { ...code.base, ...Object.fromEntries(ofHarness) } };
   const id = createHash("sha256").update(JSON.stringify(sources)).digest("hex");
-  const draft = { id, ...sources, comparesAll: code.values.length > 0, variations: 0 };
+  const draft = { id, ...sources, comparesAll: code.values.length > 0, folders: [], variations: 0 };
   const survey = await pool.run("surveyChange", { suite: suite.name, plan, change: draft }, timeLimit(runSecondsMax));
   if (survey.kind === "incomparable") return incomparable(survey.reason);
 
@@ -89,8 +90,9 @@ async function findChange(
   const functions = code.functions.map((unit, number) => ({ ...unit, number })).filter(isListed);
   const values = code.values.filter(isListed);
   const comparesAll = values.length > 0 || survey.isCalledAtLoad;
+  const folders = [...functions, ...values].map(({ file }) => basename(dirname(file)));
   return {
-    ...(functions.length + values.length > 0 && { plan: { ...draft, comparesAll, variations: variationsOf(survey) } }),
+    ...(folders.length > 0 && { plan: { ...draft, comparesAll, folders, variations: variationsOf(survey) } }),
     isWholeBase: isComplete && fixed.length === 0,
     functions,
     values,

@@ -13,6 +13,8 @@ export interface ChangePlan {
   readonly base: Readonly<Record<string, string>>;
   /** Set if a value has changed, so that even a step which calls no changed function may differ. */
   readonly comparesAll: boolean;
+  /** The names of the folders that hold changed code. They only decide which components are tried first. */
+  readonly folders: readonly string[];
   /** The average number of variations that a generated run gets if it differs. */
   readonly variations: number;
 }
