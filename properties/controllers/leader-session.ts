@@ -114,6 +114,11 @@ export class LeaderSession {
     return this.nowUs + this.#leastOffsetUs;
   }
 
+  /** The names of the controllers that the manager runs. */
+  get controllerNames(): readonly string[] {
+    return [...this.#indexes.keys()];
+  }
+
   /** A setting of a controller, as the scenario gives it. */
   setting<T>(controller: string, name: string, byDefault: T): T {
     return (this.#config.settings[controller]?.[name] as T | undefined) ?? byDefault;

@@ -18,8 +18,7 @@ export const cronDeletesOldJobs: ClusterProperty = {
         if (request.verb !== "delete" || cron === null) return;
         const deletes = `CronJob ${sync.key}: ${sync.leader.id} deletes Job ${request.name}`;
         const isOld = ({ metadata }: Job) => metadata.name === request.name;
-        if (request.options.propagationPolicy === "Orphan") context.violate(`${deletes} without its pods`);
-        else if (!beyondHistory(cron, jobsOf(cron, sync.view)).some(isOld) && !replaces(sync, cron, request.name))
+        if (!beyondHistory(cron, jobsOf(cron, sync.view)).some(isOld) && !replaces(sync, cron, request.name))
           context.violate(`${deletes}, which is neither beyond a history limit nor to be replaced`);
       },
     });

@@ -3,6 +3,7 @@ import { attachmentsFollowPods } from "./attachments-follow-pods.ts";
 import { attributesClassesAreProtected } from "./attributes-classes-are-protected.ts";
 import { claimsGetTheBestVolume } from "./claims-get-the-best-volume.ts";
 import { collectionFollowsPolicy } from "./collection-follows-policy.ts";
+import { deletionsLeaveNoOrphans } from "./deletions-leave-no-orphans.ts";
 import { evictionTaintsFollowReadiness } from "./eviction-taints-follow-readiness.ts";
 import { garbageGoesAtOnce } from "./garbage-goes-at-once.ts";
 import { leasesAreRespected } from "./leases-are-respected.ts";
@@ -25,6 +26,7 @@ export const lifecycleProperties: readonly ClusterProperty[] = [
   tolerationsLastTheirTime,
   podGcTakesWhatIsDue,
   collectionFollowsPolicy,
+  deletionsLeaveNoOrphans,
   garbageGoesAtOnce,
   namespacesEmptyInOrder,
   namespacesHaveTheirContents,

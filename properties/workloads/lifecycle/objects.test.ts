@@ -2,6 +2,7 @@ import { describe, expect, test } from "vitest";
 import { RESOURCES } from "../../../models/machinery/resources.ts";
 import { type Loose, objectOf, podOf, withMeta } from "../../cluster/testing.ts";
 import { collectionFollowsPolicy } from "./collection-follows-policy.ts";
+import { deletionsLeaveNoOrphans } from "./deletions-leave-no-orphans.ts";
 import { garbageGoesAtOnce } from "./garbage-goes-at-once.ts";
 import { namespacesEmptyInOrder } from "./namespaces-empty-in-order.ts";
 import { namespacesHaveTheirContents } from "./namespaces-have-their-contents.ts";
@@ -76,6 +77,34 @@ describe("collection-follows-policy", () => {
     };
     expect(ends(true)).toBeNull();
     expect(ends(false)).toMatch(/which still has the dependent/);
+  });
+});
+
+describe("deletions-leave-no-orphans", () => {
+  const deletes = (controller: string, kind: string, options: Loose, verb = "delete") =>
+    new TermStory(deletionsLeaveNoOrphans, controller).asks(verb, objectOf(kind, "old"), { options }).violated;
+
+  test("the policy that a request names decides", () => {
+    expect(deletes("cronjob", "Job", { propagationPolicy: "Background" })).toBeNull();
+    expect(deletes("ttl-after-finished", "Job", { propagationPolicy: "Foreground" })).toBeNull();
+    expect(deletes("deployment", "ReplicaSet", { propagationPolicy: "Orphan" })).toBe(
+      "orphans dependents: its deployment controller deletes replicasets default/old with the policy Orphan",
+    );
+  });
+
+  test("without a policy, the default of the resource decides", () => {
+    expect(deletes("deployment", "ReplicaSet", {})).toBeNull();
+    expect(deletes("cronjob", "Job", {})).toMatch("with no propagation policy, and the default for jobs is Orphan");
+  });
+
+  test("the deletion of a collection is judged alike", () => {
+    const empties = (options: Loose) => deletes("namespace", "ReplicationController", options, "deletecollection");
+    expect(empties({ propagationPolicy: "Background" })).toBeNull();
+    expect(empties({})).toMatch("deletes a collection of replicationcontrollers with no propagation policy");
+  });
+
+  test("the garbage collector may pass on the policy Orphan", () => {
+    expect(deletes("garbage-collector", "Job", { propagationPolicy: "Orphan" })).toBeNull();
   });
 });
 

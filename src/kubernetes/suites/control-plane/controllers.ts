@@ -6,6 +6,7 @@ import { controlPlaneProperties } from "../../../../properties/control-plane.ts"
 import { endpointsAreMirrored } from "../../../../properties/workloads/endpoints-are-mirrored.ts";
 import { endpointsObjectsFollowPods } from "../../../../properties/workloads/endpoints-objects-follow-pods.ts";
 import { attributesClassesAreProtected } from "../../../../properties/workloads/lifecycle/attributes-classes-are-protected.ts";
+import { deletionsLeaveNoOrphans } from "../../../../properties/workloads/lifecycle/deletions-leave-no-orphans.ts";
 import { namespacesEmptyInOrder } from "../../../../properties/workloads/lifecycle/namespaces-empty-in-order.ts";
 import { namespacesHaveTheirContents } from "../../../../properties/workloads/lifecycle/namespaces-have-their-contents.ts";
 import { operatorStepsAreJustified } from "../../../../properties/workloads/lifecycle/operator-steps-are-justified.ts";
@@ -155,8 +156,15 @@ const ownAreas = descriptors.flatMap(({ area }) => area ?? []);
 export const WORLDS: readonly WorldSpec[] = [...new Set(descriptors.flatMap(({ worlds }) => worlds))];
 
 export const CONTROLLER_COMPONENTS: Readonly<Record<string, Component>> = Object.fromEntries(
-  Object.entries(DESCRIPTORS).flatMap(([name, { component }]) => (component === null ? [] : [[name, component]])),
+  Object.entries(DESCRIPTORS).flatMap(([name, { component }]) =>
+    component === null ? [] : [[name, withCommonProperties(component)]],
+  ),
 );
+
+/** Adds the properties that judge every controller alike. */
+function withCommonProperties(component: Component): Component {
+  return { ...component, properties: [...component.properties, deletionsLeaveNoOrphans.id] };
+}
 
 export const PROPERTIES: readonly ClusterProperty[] = reading(CLUSTER_STATE, [
   ...new Set([...controlPlaneProperties, ...descriptors.flatMap(({ properties = [] }) => properties)]),
