@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { deleteRequest } from "../../models/machinery/client/requests.ts";
-import { ClusterHarness, type Loose, withMeta } from "../cluster/testing.ts";
+import { ClusterHarness, type Loose, objectOf, withMeta } from "../cluster/testing.ts";
 import { deletionsFollowOptions } from "./deletions-follow-options.ts";
 import { podA, podB } from "./testing.ts";
 
@@ -25,6 +25,21 @@ test("grace period and propagation are those of a request", () => {
   expect(deleting(forced).remove(podA).violated).toBeNull();
   expect(deleting({ ...forced, propagationPolicy: "Orphan" }).remove(podA).violated).toMatch(/finalizer orphan is due/);
   expect(deleting({}).put(podB).remove(podB).violated).toMatch(/nobody asked/);
+});
+
+test.each([
+  ["Job", "jobs"],
+  ["ReplicationController", "replicationcontrollers"],
+])("a %s orphans its dependents by default", (kind, resource) => {
+  const owner = objectOf(kind, "web");
+  const deleting = () => {
+    const run = new ClusterHarness(deletionsFollowOptions).put(owner);
+    run.call("kubectl", deleteRequest(resource, "default", "web"));
+    return run;
+  };
+  const mark = { deletionTimestamp: "2026-01-01T00:00:00Z", deletionGracePeriodSeconds: 0, finalizers: ["orphan"] };
+  expect(deleting().put(withMeta(owner, mark)).violated).toBeNull();
+  expect(deleting().remove(owner).violated).toMatch(/finalizer orphan is due/);
 });
 
 test("only the objects of a definition may go without a request", () => {

@@ -216,5 +216,6 @@ function finalizerOf({ metadata }: KubeObject): string | undefined {
 function finalizerFor({ propagationPolicy }: DeleteOptions, object: KubeObject): string | undefined {
   if (propagationPolicy !== undefined)
     return propagationPolicy === "Background" ? undefined : FINALIZERS[propagationPolicy];
-  return finalizerOf(object) ?? (object.kind === "Job" ? FINALIZERS.Orphan : undefined);
+  const orphansByDefault = object.kind === "Job" || object.kind === "ReplicationController";
+  return finalizerOf(object) ?? (orphansByDefault ? FINALIZERS.Orphan : undefined);
 }
