@@ -146,8 +146,9 @@ function withTaints(before: readonly Taint[], { add, remove }: Of<"taint">): rea
 /** `kubectl delete`. With `wait`, it polls until the object with that UID is gone. */
 export const remove: CommandRules<Of<"delete">> = {
   begin({ resource, namespace, name, options }) {
-    // The server would leave the pods of a Job. For all other kinds, its default is that of kubectl.
-    const sent = resource === "jobs" ? { propagationPolicy: "Background" as const, ...options } : options;
+    // The server would leave the pods of these two kinds. For all others, its default is that of kubectl.
+    const orphansByDefault = resource === "jobs" || resource === "replicationcontrollers";
+    const sent = orphansByDefault ? { propagationPolicy: "Background" as const, ...options } : options;
     return ask(deleteRequest(resource, namespace, name, sent), { kind: "writing" });
   },
   answered(command, { stage }, response, turn) {
