@@ -104,7 +104,8 @@ function whyNotGarbage(session: LeaderSession, request: DeleteRequest, sync: Syn
     return `collects ${nameOf(item)}, which may be in a cycle, while it still blocks its owner ${blocking.name}`;
   const allowed = policiesFor(session, item, states.includes("waiting"), sync);
   if (allowed.includes(options.propagationPolicy ?? "")) return null;
-  return `collects ${nameOf(item)} with the policy ${options.propagationPolicy}, not ${allowed.join(" or ")}`;
+  const policy = options.propagationPolicy === undefined ? "no policy" : `the policy ${options.propagationPolicy}`;
+  return `collects ${nameOf(item)} with ${policy}, not ${allowed.join(" or ")}`;
 }
 
 /**
