@@ -115,6 +115,16 @@ describe("a database", () => {
     expect(verbs(run.requests.slice(before))).toEqual([`get ${DATABASES}`]);
   });
 
+  test("keeps its claims while only the cache lacks it, and loses them when it is gone", () => {
+    const run = new Run({ replicas: 1 }).go();
+    run.hide(run.api.get<Database>(DATABASES, "default/orders")!);
+    expect(run.run("default/orders").kind).toBe("after");
+    expect(run.claims.filter((claim) => !isDeleting(claim))).toHaveLength(1);
+    run.api.remove(DATABASES, "default/orders");
+    run.run("default/orders");
+    expect(run.claims.filter((claim) => !isDeleting(claim))).toEqual([]);
+  });
+
   test("is deleted when its pods and claims are gone", () => {
     const run = new Run().go();
     const now = run.api.get<Database>(DATABASES, "default/orders")!;

@@ -12,7 +12,7 @@ import {
 import type { InformerEvent } from "../../machinery/client/types.ts";
 import { deepEqual } from "../../machinery/equality.ts";
 import type { KubeObject, Pod } from "../../machinery/kinds/index.ts";
-import { isDeleting, keyFor, keyOf, withMeta, withoutFinalizer } from "../../machinery/meta.ts";
+import { isDeleting, keyFor, keyOf, splitKey, withMeta, withoutFinalizer } from "../../machinery/meta.ts";
 import { isAlreadyExists, isNotFound, isSuccess, objectOf } from "../../machinery/status.ts";
 import { type Controller, DONE, NO_SETTINGS } from "../controller.ts";
 import { errorOf, retry } from "../shared/answers.ts";
@@ -59,13 +59,31 @@ function observe(turn: DatabaseTurn, { resource, old, object }: InformerEvent): 
 
 function sync(turn: DatabaseTurn, key: string): DatabaseOutcome {
   const database = turn.view<Database>(DATABASES).byKey(key);
-  if (database === null) return DONE;
+  if (database === null) return collectClaims(turn, key);
   const instances = instancesOf(turn, database);
   const step = nextStep(database, instances);
   if (isAction(step)) return take(turn, database, step);
   const status = statusOf(database, instances);
   if (isDeleting(database) || deepEqual(status, database.status)) return DONE;
   return write(updateRequest({ ...database, status } as KubeObject, "status"));
+}
+
+/**
+ * Begins to delete a claim whose Database is gone. The finalizer cannot prevent such a claim, because the request of a
+ * former leader may create it at any later time.
+ */
+function collectClaims(turn: DatabaseTurn, key: string): DatabaseOutcome {
+  const [namespace, name] = splitKey(key);
+  const claim = claimsOf(turn, namespace, name).find((one) => !isDeleting(one));
+  if (claim === undefined) return DONE;
+  return { kind: "call", request: getRequest(DATABASES, namespace, name), task: { step: "confirmGone", claim } };
+}
+
+function claimsOf(turn: DatabaseTurn, namespace: string, name: string): readonly Claim[] {
+  return turn
+    .view<Claim>("persistentvolumeclaims")
+    .list(namespace)
+    .filter((claim) => databaseOf(claim) === name);
 }
 
 function isAction(step: Step): step is Action {
@@ -78,10 +96,7 @@ function isAction(step: Step): step is Action {
  */
 function instancesOf(turn: DatabaseTurn, { metadata }: Database): Instances {
   const pods = turn.view<Pod>("pods").byIndex("byController", metadata.uid ?? "");
-  const claims = turn
-    .view<Claim>("persistentvolumeclaims")
-    .list(metadata.namespace)
-    .filter((claim) => databaseOf(claim) === metadata.name);
+  const claims = claimsOf(turn, metadata.namespace ?? "", metadata.name);
   const byOrdinal = <O extends KubeObject>(objects: readonly O[]) =>
     new Map(objects.map((object) => [ordinalOf(object.metadata.name), object] as const).sort(([a], [b]) => a - b));
   return { pods: byOrdinal(pods), claims: byOrdinal(claims) };
@@ -173,6 +188,10 @@ function answered(turn: DatabaseTurn, key: string, task: DatabaseTask, response:
       turn.note(note.claimDeleted);
       return write(deletion("persistentvolumeclaims", task.claim));
     }
+    case "confirmGone":
+      if (isNotFound(response)) return write(deletion("persistentvolumeclaims", task.claim));
+      // The cache may never show this Database, if it is deleted while the watch is broken.
+      return isSuccess(response) ? { kind: "after", us: RECHECK_US } : retry(errorOf(response));
     case "confirmEmpty":
       if (response?.kind !== "list") return retry(errorOf(response));
       if (response.items.length > 0) {

@@ -37,6 +37,8 @@ export type DatabaseTask =
   | { readonly step: "grown"; readonly ordinal: number }
   /** Reads the live Database before deleting a claim, to confirm that the claim is no longer needed. */
   | { readonly step: "confirm"; readonly claim: Claim; readonly ordinal: number }
+  /** Reads a Database that the cache lacks, to confirm that it is gone before its claim is deleted. */
+  | { readonly step: "confirmGone"; readonly claim: Claim }
   /**
    * Lists the claims of a deleted Database from the API, to confirm that none is left, as the cache suggests. The
    * Database's finalizer is removed only then.

@@ -206,3 +206,15 @@ test("operator-steps-are-justified is violated when an instance restarts while a
   expect(restarts(true)).toBeNull();
   expect(restarts(false)).toBe("deletes pod default/db-0 while instance db-1 is not ready");
 });
+
+test("operator-steps-are-justified lets an operator delete a claim after it has read that its database is gone", () => {
+  const database = objectOf("Database", "db", {}, "example.com/v1");
+  const claim = objectOf("PersistentVolumeClaim", "data-db-0");
+  const story = () => new TermStory(operatorStepsAreJustified, "database-operator").put(claim);
+  const deletes = (run: TermStory) =>
+    run.asks("delete", claim, { options: { preconditions: { uid: claim.metadata.uid } } }).violated;
+  expect(deletes(story().asks("get", database))).toBeNull();
+  expect(deletes(story())).toMatch("no finalizer holds its database");
+  const exists = { kind: "object", object: database };
+  expect(deletes(story().asks("get", database, {}, exists))).toMatch("no finalizer holds its database");
+});

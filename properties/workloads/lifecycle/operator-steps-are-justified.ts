@@ -79,6 +79,11 @@ function whyUnjustified(request: ApiRequest, sync: Sync): string | null {
   const [, name = "", ordinal = ""] = /\/(?:data-)?(.*)-(\d+)$/.exec(key) ?? [];
   const database = view.get<Database>(DATABASES, joinKey(request.namespace, name));
   const does = `${request.verb}s ${request.resource === "pods" ? "pod" : "claim"} ${key}`;
+  if (request.verb === "delete" && request.options.preconditions?.uid === undefined)
+    return `${does} without naming its UID`;
+  const answer = sync.answerTo("get", DATABASES, joinKey(request.namespace, name));
+  const isGone = answer?.kind === "status" && answer.status.reason === "NotFound";
+  if (isGone && request.verb === "delete" && request.resource === CLAIMS) return null;
   if (database === undefined || !hasFinalizer(database, FINALIZER))
     return `${does}, but no finalizer holds its database`;
   const { pod, claim, name: instance } = instanceOf(view, database, Number(ordinal));
@@ -87,8 +92,6 @@ function whyUnjustified(request: ApiRequest, sync: Sync): string | null {
     if (!isWanted) return `${does}, which its database does not want`;
     return request.resource === "pods" && (claim === undefined || isDeleting(claim)) ? `${does} without a claim` : null;
   }
-  if (request.verb === "delete" && request.options.preconditions?.uid === undefined)
-    return `${does} without naming its UID`;
   if (request.verb === "delete" && request.resource === CLAIMS) {
     if (pod !== undefined) return `${does} before its pod is gone`;
     const live = sync.told<Database>(DATABASES, keyOf(database));
