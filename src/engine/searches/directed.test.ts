@@ -30,8 +30,8 @@ function attemptsWith(levels: readonly Level[]): readonly number[] {
 }
 
 test("a component with the name of a changed folder goes first, and the others are still tried", () => {
-  const order = orderWith([LEVEL.none, LEVEL.function], ["1"]);
-  expect(order.indexOf(0)).toBe(100);
+  // The budget is 200 attempts, and the weights alone would give the named component the first 400.
+  expect(orderWith([LEVEL.none, LEVEL.effects], ["1"]).indexOf(0)).toBe(100);
   expect(orderWith([LEVEL.function, LEVEL.none], ["1"]).slice(0, 3)).toEqual([1, 0, 0]);
 });
 

@@ -27,8 +27,8 @@ const PERIOD = 4;
 
 /**
  * The attempts that each component seems to have had at the start. The first attempt of a component is slow, because its
- * code is cold. So a component that reaches the change gets ten attempts before the next likely one gets its first, and a
- * hundred before an unlikely one does. A component is unlikely if only others have the name of a changed folder.
+ * code is cold. So a component that reaches the change gets ten attempts before the next likely one gets its first, and up
+ * to a hundred before an unlikely one does. A component is unlikely if only others have the name of a changed folder.
  */
 const HEAD_START = { likely: 0.1, unlikely: 1 };
 
@@ -49,14 +49,17 @@ export const directedComponentRuns: Strategy = {
     const named = Object.keys(components).filter((name) => plan.change!.folders.includes(name));
     const sources = Object.entries(components).map(([name, one]) => ({
       arbitrary: one,
-      made: named.length === 0 || named.includes(name) ? HEAD_START.likely : HEAD_START.unlikely,
+      made: 0,
+      headStart: named.length === 0 || named.includes(name) ? HEAD_START.likely : HEAD_START.unlikely,
       level: LEVEL.none as Level,
     }));
-    const debtOf = ({ made, level }: (typeof sources)[number]) => made / WEIGHTS[level];
+    const debtOf = ({ made, headStart, level }: (typeof sources)[number]) => (made + headStart) / WEIGHTS[level];
     const unit = count(plan.profile) / (run === 0 ? 1 : PERIOD);
     const budget = () => Math.max(ATTEMPTS_MIN * sources.length, ...sources.map(({ level }) => unit * BUDGETS[level]));
     for (let made = 0; made < budget() && job.goesOn(); made++) {
-      const source = sources.reduce((one, other) => (debtOf(other) < debtOf(one) ? other : one));
+      // The second half of the budget begins with the untried components, so that a name never excludes one.
+      const untried = made >= budget() / 2 ? sources.find((one) => one.made === 0) : undefined;
+      const source = untried ?? sources.reduce((one, other) => (debtOf(other) < debtOf(one) ? other : one));
       source.made++;
       // The usual component runs of this run number have the index 0.
       const seed = runSeedOf(runSeedOf(plan.seed, run), made + 1);

@@ -90,7 +90,7 @@ async function findChange(
   const functions = code.functions.map((unit, number) => ({ ...unit, number })).filter(isListed);
   const values = code.values.filter(isListed);
   const comparesAll = values.length > 0 || survey.isCalledAtLoad;
-  const folders = [...functions, ...values].map(({ file }) => basename(dirname(file)));
+  const folders = [...functions, ...values].map(({ file }) => basename(dirname(projectPath(file))));
   return {
     ...(folders.length > 0 && { plan: { ...draft, comparesAll, folders, variations: variationsOf(survey) } }),
     isWholeBase: isComplete && fixed.length === 0,
