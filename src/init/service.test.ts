@@ -45,7 +45,9 @@ test("a package's command starts its server if the start script names no file", 
     "lib/run.js": `module.exports = () => { ${LISTENS} };`,
     "lib/cli/bin.js": 'require("../run.js")();',
   };
-  expect((await detect(files, { bin: "lib/cli/bin.js", scripts: { start: "node gone" } })).file).toBe("lib/cli/bin.js");
+  const manifest = { bin: "lib/cli/bin.js", scripts: { start: "node gone" } };
+  expect((await detect(files, manifest)).file).toBe("lib/cli/bin.js");
+  expect((await detect(files, { ...manifest, main: "lib/run.js" })).file).toBe("lib/cli/bin.js");
 });
 
 test("a main file that listens goes before a command that imports it", async () => {

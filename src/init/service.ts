@@ -71,11 +71,15 @@ export async function detectServices(directory: string, manifest: PackageJson): 
   const launches = launchesIn(project);
   const { bin = {} } = manifest;
   const commands = typeof bin === "string" ? [bin] : Object.values(bin ?? {});
+  const ofCommands = commands.map((path) => sourceOf(project, String(path)));
+  const main = sourceOf(project, manifest.main ?? ".");
+  const commandsGoFirst = commands.length > 0 && main !== null && (await startsNothing(project, main));
   const named = [
     ...launches.map(({ file }) => file),
-    sourceOf(project, manifest.main ?? "."),
+    ...(commandsGoFirst ? ofCommands : []),
+    main,
     sourceOf(project, "bin/www"),
-    ...commands.map((path) => sourceOf(project, String(path))),
+    ...ofCommands,
   ];
   const found: DetectedService[] = [];
   const seen = new Set<string | null>([null]);
@@ -88,6 +92,14 @@ export async function detectServices(directory: string, manifest: PackageJson): 
   }
   const [first] = launches;
   return found.length > 0 || first === undefined ? found : [await inspect(project, first.file, launches)];
+}
+
+/** Whether a file only has exports, so that another program must start its server. */
+function startsNothing(project: Project, file: string): Promise<boolean> {
+  return readSources(project, [file]).then(
+    (sources) => onlyExports(sources, LISTENS),
+    () => false,
+  );
 }
 
 /**
