@@ -189,7 +189,10 @@ function answered(turn: DatabaseTurn, key: string, task: DatabaseTask, response:
       return write(deletion("persistentvolumeclaims", task.claim));
     }
     case "confirmGone":
-      if (isNotFound(response)) return write(deletion("persistentvolumeclaims", task.claim));
+      if (isNotFound(response)) {
+        turn.note(note.claimDeleted);
+        return write(deletion("persistentvolumeclaims", task.claim));
+      }
       // The cache may never show this Database, if it is deleted while the watch is broken.
       return isSuccess(response) ? { kind: "after", us: RECHECK_US } : retry(errorOf(response));
     case "confirmEmpty":

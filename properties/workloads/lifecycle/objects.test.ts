@@ -209,12 +209,15 @@ test("operator-steps-are-justified is violated when an instance restarts while a
 
 test("operator-steps-are-justified lets an operator delete a claim after it has read that its database is gone", () => {
   const database = objectOf("Database", "db", {}, "example.com/v1");
-  const claim = objectOf("PersistentVolumeClaim", "data-db-0");
-  const story = () => new TermStory(operatorStepsAreJustified, "database-operator").put(claim);
+  const labels = { "example.com/database": "db" };
+  const claim = objectOf("PersistentVolumeClaim", "data-db-0", { metadata: { labels } });
+  const story = (cached = claim) => new TermStory(operatorStepsAreJustified, "database-operator").put(cached);
   const deletes = (run: TermStory) =>
     run.asks("delete", claim, { options: { preconditions: { uid: claim.metadata.uid } } }).violated;
   expect(deletes(story().asks("get", database))).toBeNull();
   expect(deletes(story())).toMatch("no finalizer holds its database");
+  const unrelated = withMeta(claim, { labels: {} });
+  expect(deletes(story(unrelated).asks("get", database))).toMatch("no finalizer holds its database");
   const exists = { kind: "object", object: database };
   expect(deletes(story().asks("get", database, {}, exists))).toMatch("no finalizer holds its database");
 });

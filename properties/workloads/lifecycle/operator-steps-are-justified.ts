@@ -20,6 +20,7 @@ import type { Sync } from "../../controllers/sync.ts";
 import { CLAIMS } from "./storage.ts";
 
 const FINALIZER = "example.com/claims";
+const LABEL = "example.com/database";
 
 /** An instance of a database, as the informers show it. */
 interface Instance {
@@ -32,7 +33,7 @@ export const operatorStepsAreJustified: ClusterProperty = {
   id: "workloads/lifecycle/operator-steps-are-justified",
   kind: "always",
   summary:
-    "An operator creates only what its database lacks, disturbs one instance at a time, deletes a claim after its pod, and lets the database go after its claims.",
+    "An operator creates only what its database lacks, disturbs one instance at a time, deletes a claim after its pod or its database, and lets the database go after its claims.",
   source:
     "models/controllers/README.md, An operator of databases; Kubernetes documentation, Operator pattern, Finalizers",
   monitor: eachSession((session) => {
@@ -73,6 +74,14 @@ function whyUntrue(request: ApiRequest, sync: Sync): string | null {
   return `lets database ${keyOf(database)} go without having seen that it has no claims`;
 }
 
+/** Whether a request deletes a claim of this Database, after the sync has read that the Database is gone. */
+function deletesLeftClaim(request: ApiRequest, sync: Sync, name: string): boolean {
+  if (request.verb !== "delete" || request.resource !== CLAIMS) return false;
+  if (sync.view.get<Claim>(CLAIMS, keyOfRequest(request))?.metadata.labels?.[LABEL] !== name) return false;
+  const answer = sync.answerTo("get", DATABASES, joinKey(request.namespace, name));
+  return answer?.kind === "status" && answer.status.reason === "NotFound";
+}
+
 function whyUnjustified(request: ApiRequest, sync: Sync): string | null {
   const { view } = sync;
   const key = keyOfRequest(request);
@@ -81,9 +90,7 @@ function whyUnjustified(request: ApiRequest, sync: Sync): string | null {
   const does = `${request.verb}s ${request.resource === "pods" ? "pod" : "claim"} ${key}`;
   if (request.verb === "delete" && request.options.preconditions?.uid === undefined)
     return `${does} without naming its UID`;
-  const answer = sync.answerTo("get", DATABASES, joinKey(request.namespace, name));
-  const isGone = answer?.kind === "status" && answer.status.reason === "NotFound";
-  if (isGone && request.verb === "delete" && request.resource === CLAIMS) return null;
+  if (database === undefined && deletesLeftClaim(request, sync, name)) return null;
   if (database === undefined || !hasFinalizer(database, FINALIZER))
     return `${does}, but no finalizer holds its database`;
   const { pod, claim, name: instance } = instanceOf(view, database, Number(ordinal));
