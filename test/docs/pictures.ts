@@ -1,6 +1,6 @@
 /** Remakes docs/pictures, with Chromium, pngquant and Go. `npm run pictures -- -t NAME` remakes one picture. */
 import { execFileSync } from "node:child_process";
-import { readdirSync, writeFileSync } from "node:fs";
+import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { chromium } from "playwright-core";
@@ -16,8 +16,10 @@ interface Picture {
   readonly name: string;
   /** Its commands write the report. */
   readonly page: Page;
-  /** The folder that then has one HTML file. */
+  /** The folder that then has the report. */
   readonly folder: string;
+  /** A text that only this report contains, if the folder has several HTML files. */
+  readonly text?: string;
   /** The selector of an element that appears when the report is complete. */
   readonly shows: string;
   readonly height: number;
@@ -43,7 +45,7 @@ function ofFailure(name: string, height: number, page = pageAt(`docs/tutorials/$
 const PICTURES: readonly Picture[] = [
   ofFailure("election", 880, { ...readme, blocks: readme.blocks.filter(({ text }) => text.includes("election.mjs")) }),
   ofFailure("protocol", 980),
-  ofFailure("built-in-models", 860),
+  { ...ofFailure("built-in-models", 860), text: "m5 grants the request of m2" },
   ofFailure("node-service", 700),
   ofFailure("go-operator", 700),
   { ...ofFailure("manifests", 960), folder: ".", shows: ".incident" },
@@ -56,10 +58,12 @@ const PICTURES: readonly Picture[] = [
   },
 ];
 
-test.for(PICTURES)("$name", async ({ name, page, folder, shows, height }, { expect, signal }) => {
+test.for(PICTURES)("$name", async ({ name, page, folder, text = "", shows, height }, { expect, signal }) => {
   const workspace = await startTutorial(page);
   await runBlocks(page.blocks, workspace, { expect, signal });
-  const reports = readdirSync(join(workspace.path, folder)).filter((file) => file.endsWith(".html"));
+  const reports = readdirSync(join(workspace.path, folder)).filter(
+    (file) => file.endsWith(".html") && readFileSync(join(workspace.path, folder, file), "utf8").includes(text),
+  );
   expect(reports).toHaveLength(1);
   // Text without coloured edges compresses better.
   const browser = await chromium.launch({ executablePath: CHROMIUM, args: [...QUIET, "--disable-lcd-text"] });
