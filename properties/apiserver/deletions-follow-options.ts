@@ -1,12 +1,12 @@
 import type { RequestId } from "../../models/kernel/index.ts";
 import type { ApiRequest, ApiResponse } from "../../models/machinery/api.ts";
 import type { DeleteOptions, Eviction, KubeObject, Pod } from "../../models/machinery/kinds/index.ts";
-import { DEFINITIONS } from "../../models/machinery/resources.ts";
+import { DEFINITIONS, resourceOfKind } from "../../models/machinery/resources.ts";
 import { describeMismatch } from "../../src/engine/checkers/mismatch.ts";
 import { type ApiCall, callLedgerOf, isDryRun, keyOfRequest } from "../cluster/calls.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { type Change, type ClusterLedger, objectsAt } from "../cluster/ledger.ts";
-import { isDeleting, isTerminal, keyOf, microsOf, same, uidOf } from "../cluster/objects.ts";
+import { isDeleting, isTerminal, keyOf, microsOf, orphansByDefault, same, uidOf } from "../cluster/objects.ts";
 import { isAbout } from "./effects.ts";
 import { remember } from "./history.ts";
 import { filterOf, whyWrongRefusal } from "./selections.ts";
@@ -216,6 +216,6 @@ function finalizerOf({ metadata }: KubeObject): string | undefined {
 function finalizerFor({ propagationPolicy }: DeleteOptions, object: KubeObject): string | undefined {
   if (propagationPolicy !== undefined)
     return propagationPolicy === "Background" ? undefined : FINALIZERS[propagationPolicy];
-  const orphansByDefault = object.kind === "Job" || object.kind === "ReplicationController";
-  return finalizerOf(object) ?? (orphansByDefault ? FINALIZERS.Orphan : undefined);
+  const { name } = resourceOfKind(object.apiVersion, object.kind);
+  return finalizerOf(object) ?? (orphansByDefault(name) ? FINALIZERS.Orphan : undefined);
 }

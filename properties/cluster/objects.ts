@@ -2,6 +2,7 @@
  * Helpers with which properties read API objects. The models have similar functions, but properties do not share them,
  * because they check the models.
  */
+import type { ResourceName } from "../../models/machinery/api.ts";
 import type {
   Condition,
   KubeObject,
@@ -222,4 +223,12 @@ export function versionOf({ metadata }: KubeObject): number {
 
 export function hasFinalizer({ metadata }: KubeObject, finalizer: string): boolean {
   return metadata.finalizers?.includes(finalizer) === true;
+}
+
+/**
+ * Whether the dependents of an object stay if its deletion names no propagation policy (kubernetes pkg/registry,
+ * DefaultGarbageCollectionPolicy).
+ */
+export function orphansByDefault(resource: ResourceName): boolean {
+  return resource === "jobs" || resource === "replicationcontrollers";
 }

@@ -8,8 +8,8 @@ import { type Programs, programsOf } from "../cluster/programs.ts";
 import { type Exemptions, exemptionsOf } from "../exemptions/index.ts";
 import type { Reason } from "../exemptions/reasons.ts";
 import { isObserved, whyNotReady } from "./converging.ts";
+import { databaseNameOf } from "./databases.ts";
 
-const LABEL = "example.com/database";
 const STORAGE = "example.com/storage";
 const STORAGE_CLASS = "disk";
 
@@ -132,13 +132,13 @@ function whyNotRight(ledger: ClusterLedger, { spec }: Database, name: string, po
 
 /** Returns the ordinal of a pod or claim of this Database, or -1 if it belongs to another one. */
 function ordinalIn({ metadata }: Database, { object }: Stored): number {
-  if (object.metadata.labels?.[LABEL] !== metadata.name) return -1;
+  if (databaseNameOf(object) !== metadata.name) return -1;
   return Number(object.metadata.name.slice(object.metadata.name.lastIndexOf("-") + 1));
 }
 
 function claimLeft(ledger: ClusterLedger): string | null {
   for (const { key, object } of ledger.all("persistentvolumeclaims").values()) {
-    const name = object.metadata.labels?.[LABEL];
+    const name = databaseNameOf(object);
     if (name !== undefined && ledger.get(DATABASES, joinKey(namespaceOf(key), name)) === undefined)
       return `claim ${key} is left of database ${name}, which is gone`;
   }

@@ -3,8 +3,7 @@ import type { Micros } from "../../models/kernel/index.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { clusterLedgerOf } from "../cluster/ledger.ts";
 import { isDeleting, joinKey } from "../cluster/objects.ts";
-
-const LABEL = "example.com/database";
+import { databaseNameOf } from "./databases.ts";
 
 /**
  * Checks that the operator deletes no claim that its Database still wants. The operator cannot know of an instance that
@@ -40,7 +39,7 @@ export const operatorSparesWantedClaims: ClusterProperty = {
         }
         if (request.verb !== "delete" || request.resource !== "persistentvolumeclaims") return;
         const claim = ledger.get(request.resource, joinKey(request.namespace, request.name))?.object;
-        const name = claim?.metadata.labels?.[LABEL];
+        const name = databaseNameOf(claim);
         const uid = request.options.preconditions?.uid;
         if (claim === undefined || name === undefined || (uid !== undefined && uid !== claim.metadata.uid)) return;
         const database = joinKey(request.namespace, name);

@@ -2,6 +2,7 @@ import type { Database } from "../../../models/controllers/database-operator/typ
 import type { PersistentVolumeClaim as Claim, Pod } from "../../../models/machinery/kinds/index.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { controllerOf, isDeleting, isReady, isTerminal, quantityOf, uidOf } from "../../cluster/objects.ts";
+import { databaseNameOf } from "../databases.ts";
 import { count, wrongCount } from "./counts.ts";
 import { checkIdle, type Idle } from "./idle.ts";
 
@@ -32,9 +33,7 @@ function workLeft({ owner: database, view, wakeAt }: Idle<Database>): string | n
   });
   // The pod of an earlier database with this name has to go first.
   if (wanted.some(({ pod }) => pod !== undefined && controllerOf(pod)?.uid !== uidOf(database))) return null;
-  const claims = view
-    .all<Claim>(CLAIMS, metadata.namespace)
-    .filter((claim) => claim.metadata.labels?.["example.com/database"] === metadata.name);
+  const claims = view.all<Claim>(CLAIMS, metadata.namespace).filter((claim) => databaseNameOf(claim) === metadata.name);
   const surplus = [...view.controlledBy<Pod>("pods", uidOf(database)), ...claims].filter(
     (object) => !wanted.some(({ pod, claim }) => object === pod || object === claim),
   );

@@ -1,14 +1,9 @@
 import type { ApiRequest } from "../../../models/machinery/api.ts";
 import { keyOfRequest } from "../../cluster/calls.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
+import { orphansByDefault } from "../../cluster/objects.ts";
 import { eachSession } from "../../controllers/leaders.ts";
 import { GARBAGE_COLLECTOR } from "./owners.ts";
-
-/**
- * The resources whose dependents stay if a deletion names no propagation policy (kubernetes pkg/registry,
- * DefaultGarbageCollectionPolicy).
- */
-const ORPHANING_BY_DEFAULT: readonly string[] = ["jobs", "replicationcontrollers"];
 
 /**
  * Checks that no controller orphans the dependents of an object that it deletes, because nothing would ever remove
@@ -33,7 +28,7 @@ function orphaning(controller: string, request: ApiRequest): string | null {
   if (request.verb !== "delete" && request.verb !== "deletecollection") return null;
   const { resource } = request;
   const policy = request.options.propagationPolicy;
-  if (policy === undefined ? !ORPHANING_BY_DEFAULT.includes(resource) : policy !== "Orphan") return null;
+  if (policy === undefined ? !orphansByDefault(resource) : policy !== "Orphan") return null;
   const target = request.verb === "delete" ? `${resource} ${keyOfRequest(request)}` : `a collection of ${resource}`;
   const how = policy === undefined ? `no propagation policy, and the default for ${resource} is` : "the policy";
   return `orphans dependents: its ${controller} controller deletes ${target} with ${how} Orphan`;

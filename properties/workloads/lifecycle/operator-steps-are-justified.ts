@@ -17,10 +17,10 @@ import {
 import type { View } from "../../cluster/view.ts";
 import { eachSession } from "../../controllers/leaders.ts";
 import type { Sync } from "../../controllers/sync.ts";
+import { databaseNameOf } from "../databases.ts";
 import { CLAIMS } from "./storage.ts";
 
 const FINALIZER = "example.com/claims";
-const LABEL = "example.com/database";
 
 /** An instance of a database, as the informers show it. */
 interface Instance {
@@ -77,7 +77,7 @@ function whyUntrue(request: ApiRequest, sync: Sync): string | null {
 /** Whether a request deletes a claim of this Database, after the sync has read that the Database is gone. */
 function deletesLeftClaim(request: ApiRequest, sync: Sync, name: string): boolean {
   if (request.verb !== "delete" || request.resource !== CLAIMS) return false;
-  if (sync.view.get<Claim>(CLAIMS, keyOfRequest(request))?.metadata.labels?.[LABEL] !== name) return false;
+  if (databaseNameOf(sync.view.get<Claim>(CLAIMS, keyOfRequest(request))) !== name) return false;
   const answer = sync.answerTo("get", DATABASES, joinKey(request.namespace, name));
   return answer?.kind === "status" && answer.status.reason === "NotFound";
 }
