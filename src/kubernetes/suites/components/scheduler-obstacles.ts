@@ -2,10 +2,12 @@
  * Aspects that keep most waiting pods off every node, each by one filter. The usual aspects vary more, but seldom leave
  * a pod waiting for exactly one change.
  */
+import * as keys from "../../../../models/machinery/well-known.ts";
 import { type Arbitrary, fc } from "../../../engine/harness/suite/fast-check.ts";
+import { barePod } from "../shared/features/lifecycle/actions.ts";
 import { csiNode } from "../shared/features/scheduling/volumes.ts";
 import { few, listOf, oneOf, withProbability } from "./component.ts";
-import { type Aspect, inContainer, inSpec, topologyKey } from "./scheduler.ts";
+import { type Aspect, inContainer, inSpec, NODE, topologyKey } from "./scheduler.ts";
 import { CSI_DRIVERS, mounting } from "./scheduler-volumes.ts";
 
 const mostly = (part: Arbitrary<object>) => withProbability(0.85, part);
@@ -28,11 +30,13 @@ function requiring(side: string, labelSelector: object): Arbitrary<object> {
   );
 }
 
+const EVENLY = { maxSkew: 1, whenUnsatisfiable: "DoNotSchedule", labelSelector: ALL_PODS };
+const OVER_TWO_ZONES = { ...EVENLY, topologyKey: keys.ZONE_LABEL, minDomains: 2, nodeTaintsPolicy: "Honor" };
+
 function spreading(part: Arbitrary<object>): Arbitrary<object> {
-  const usual = { maxSkew: 1, whenUnsatisfiable: "DoNotSchedule", labelSelector: ALL_PODS };
   return inSpec(
     few(fc.tuple(topologyKey, part), ([key]) => key).map((all) => ({
-      topologySpreadConstraints: all.map(([key, own]) => ({ ...usual, topologyKey: key, ...own })),
+      topologySpreadConstraints: all.map(([key, own]) => ({ ...EVENLY, topologyKey: key, ...own })),
     })),
   );
 }
@@ -46,6 +50,26 @@ function lacking(resource: string, running: string, waiting: string, allocatable
     node: oneOf({ status: { allocatable: { [resource]: allocatable } } }),
   };
 }
+
+/**
+ * Generates a tainted node in a zone of its own, and the node's pods. The node is also cordoned, so that
+ * NodeUnschedulable rejects it before TaintToleration does. The hint of TaintToleration would otherwise requeue a pod
+ * for every new toleration, and hide a missing hint of PodTopologySpread.
+ */
+const cordonedZone = fc.integer({ min: 1, max: 4 }).map((podCount) => {
+  const name = "cordoned";
+  const labels = { [keys.HOSTNAME_LABEL]: name, [keys.ZONE_LABEL]: name };
+  const pods = Array.from({ length: podCount }, (_, i) =>
+    barePod({ name: `${name}-${i + 1}`, labels: { app: "a" } }, { nodeName: name }),
+  );
+  return [{ ...NODE, metadata: { name, labels }, spec: { ...TAINTED.spec, unschedulable: true } }, ...pods];
+});
+
+/**
+ * Tolerations for the taints that admission lets every pod tolerate. A pod that lacks them gets them with its first
+ * update. A change of its labels is then also one of its tolerations, whose hint would hide a missing hint for labels.
+ */
+const ADMITTED_TOLERATIONS = [keys.NOT_READY_TAINT, keys.UNREACHABLE_TAINT].map((key) => ({ key, operator: "Exists" }));
 
 const port = fc.constantFrom(80, 80, 81).map((hostPort) => ({ containerPort: hostPort, hostPort }));
 
@@ -66,6 +90,12 @@ export const OBSTACLES = {
   unusableDomains: {
     waitingPod: mostly(spreading(oneOf({}, { nodeTaintsPolicy: "Honor", minDomains: 2 }))),
     node: withProbability(0.4, oneOf(TAINTED)),
+  },
+  /** All usable nodes are in one zone. The second zone that a pod needs counts once the pod tolerates its taint. */
+  untoleratedZone: {
+    waitingPod: inSpec(oneOf({ topologySpreadConstraints: [OVER_TWO_ZONES], tolerations: ADMITTED_TOLERATIONS })),
+    node: oneOf({ metadata: { labels: { [keys.ZONE_LABEL]: "zone-1" } } }),
+    objects: cordonedZone,
   },
   boundClaims: { waitingPod: mounting("bound", 1) },
   delayedClaims: { waitingPod: mounting("delayed", 1) },

@@ -41,6 +41,7 @@ const situation = weighted<Situation>(
   [2, [[OBSTACLES.othersAntiAffinity], "podGone", "ownLabels"]],
   [2, [[OBSTACLES.missingDomains, NO_PREEMPTION], ...AMONG_PODS]],
   [2, [[OBSTACLES.unusableDomains, NO_PREEMPTION], "taints", "toleration", "nodeGone", "newPod", "podGone"]],
+  [4, [[OBSTACLES.untoleratedZone, NO_PREEMPTION], "toleration", "ownLabels"]],
   [3, [[...usual("boundClaims"), OBSTACLES.boundClaims], ...FOR_CLAIMS, "podGone"]],
   [
     3,
