@@ -113,6 +113,10 @@ export const PARTS: Readonly<Record<string, Part>> = {
     until: "workloads/deployments-converge",
     quietMs: HOUR_MS,
   },
+  "deployment-adopted-set-never-seen": {
+    ...watchedAfter("deployment", "adopted-set-gone-before-it-was-seen", "apps/idle-deployments-are-done"),
+    fromMs: 11_000,
+  },
   "replicaset-pod-never-seen": {
     controller: "replicaset",
     scenario: "control-plane/pod-gone-before-it-was-seen",

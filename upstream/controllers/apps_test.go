@@ -16,17 +16,19 @@ import (
 	"seatrial/upstream/replay"
 )
 
+func runDeployment(ctx context.Context, setup replay.Setup) error {
+	apps, core := setup.Factory.Apps().V1(), setup.Factory.Core().V1()
+	controller, err := deployment.NewDeploymentController(ctx, apps.Deployments(), apps.ReplicaSets(), core.Pods(), setup.Client)
+	if err != nil {
+		return err
+	}
+	setup.Factory.Start(ctx.Done())
+	go controller.Run(ctx, 5)
+	return nil
+}
+
 func TestDeployment(t *testing.T) {
-	replay.Test(t, "deployment", func(ctx context.Context, setup replay.Setup) error {
-		apps, core := setup.Factory.Apps().V1(), setup.Factory.Core().V1()
-		controller, err := deployment.NewDeploymentController(ctx, apps.Deployments(), apps.ReplicaSets(), core.Pods(), setup.Client)
-		if err != nil {
-			return err
-		}
-		setup.Factory.Start(ctx.Done())
-		go controller.Run(ctx, 5)
-		return nil
-	})
+	replay.Test(t, "deployment", runDeployment)
 }
 
 func runReplicaSet(ctx context.Context, setup replay.Setup) error {

@@ -27,6 +27,7 @@ func TestOneMoreChangeBringsTheMissingRequest(t *testing.T) {
 		{"daemonset-pod-never-seen", runDaemonSet, "daemonsets default/log", touch, "create pods"},
 		{"daemonset-surge-behind-a-clock", runDaemonSet, "daemonsets default/agent", touch, "delete pods"},
 		{"endpointslice-deleted-under-a-new-leader", runEndpointSlice, "services default/web", touch, "create endpointslices"},
+		{"deployment-adopted-set-never-seen", runDeployment, "deployments default/web", touch, "create replicasets"},
 		{"replicaset-adopted-pod-never-seen", runReplicaSet, "replicasets default/web", touch, "create pods"},
 		{"replicaset-terminating-pod-orphaned", runReplicaSet, "replicasets default/web", touch, "update replicasets"},
 		{"daemonset-terminating-pod-orphaned", runDaemonSet, "daemonsets default/log", touch, "create pods"},

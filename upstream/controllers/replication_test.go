@@ -12,15 +12,26 @@ import (
 
 var replicationControllers = v1.SchemeGroupVersion.WithResource("replicationcontrollers")
 
+// firstPod says how a ReplicationController gets and loses its first pod. It creates or adopts the pod. With one replica,
+// a user deletes the pod. With none, the controller deletes it, and is scaled to one replica later.
+type firstPod struct {
+	replicas  int32
+	isAdopted bool
+}
+
 // This controller wraps that of ReplicaSets, but does not wait for its cache to show its own writes. It adopts a pod
 // again where the other waits, so it cannot follow the other's transcripts.
 func TestReplicationController(t *testing.T) {
-	for name, adopts := range map[string]bool{"pod-never-seen": false, "adopted-pod-never-seen": true} {
+	for name, start := range map[string]firstPod{
+		"pod-never-seen":          {replicas: 1},
+		"adopted-pod-never-seen":  {replicas: 0, isAdopted: true},
+		"adopted-pod-lost-unseen": {replicas: 1, isAdopted: true},
+	} {
 		t.Run(name, func(t *testing.T) {
-			if count, _ := podsOfAReplicationController(t, adopts, false); count != 1 {
+			if count, _ := podsOfAReplicationController(t, start, false); count != 1 {
 				t.Errorf("with a working watch, there are %d pods", count)
 			}
-			if count, touched := podsOfAReplicationController(t, adopts, true); count != 0 || touched != 1 {
+			if count, touched := podsOfAReplicationController(t, start, true); count != 0 || touched != 1 {
 				t.Errorf("with a broken watch, there are %d pods, and %d after one more change", count, touched)
 			}
 		})
@@ -28,9 +39,9 @@ func TestReplicationController(t *testing.T) {
 }
 
 // podsOfAReplicationController counts the pods of a ReplicationController with one replica, an hour after its first pod
-// was deleted, and again after it gets an annotation. With `adopts`, it begins with no replicas, and adopts and deletes
-// that pod itself. With `breaks`, the controller's watch of pods delivers nothing meanwhile, and then expires.
-func podsOfAReplicationController(t *testing.T, adopts, breaks bool) (count, touched int) {
+// was deleted, and again after it gets an annotation. With `breaks`, the controller's watch of pods delivers nothing
+// meanwhile, and then expires.
+func podsOfAReplicationController(t *testing.T, start firstPod, breaks bool) (count, touched int) {
 	onFake(t, func(ctx context.Context, c fakeCluster) {
 		countAfter := func(wait time.Duration) int {
 			time.Sleep(wait)
@@ -48,13 +59,14 @@ func podsOfAReplicationController(t *testing.T, adopts, breaks bool) (count, tou
 		web := &v1.ReplicationController{
 			ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: "web", UID: "web-uid", Generation: 1},
 			Spec: v1.ReplicationControllerSpec{
-				Replicas: new(int32(1)),
+				Replicas: new(start.replicas),
 				Selector: labels,
 				Template: &v1.PodTemplateSpec{ObjectMeta: metav1.ObjectMeta{Labels: labels}},
 			},
 		}
-		if adopts {
-			web.Spec.Replicas = new(int32(0))
+		name := "web-1"
+		if start.isAdopted {
+			name = readyPod().Name
 			c.must(c.store.Create(pods, readyPod(), "default"))
 		}
 		podWatch := c.breakableWatch(pods)
@@ -69,14 +81,14 @@ func podsOfAReplicationController(t *testing.T, adopts, breaks bool) (count, tou
 		if left := countAfter(time.Second); left != int(*web.Spec.Replicas) {
 			c.t.Fatalf("the controller has not scaled: there are %d pods", left)
 		}
-		if !adopts {
-			c.must(c.store.Delete(pods, "default", "web-1"))
+		if start.replicas == 1 {
+			c.must(c.store.Delete(pods, "default", name))
 		}
 		time.Sleep(20 * time.Second)
 		if breaks {
 			podWatch.expire()
 		}
-		if adopts {
+		if start.replicas == 0 {
 			time.Sleep(10 * time.Second)
 			change(func(web *v1.ReplicationController) { web.Spec.Replicas, web.Generation = new(int32(1)), 2 })
 		}

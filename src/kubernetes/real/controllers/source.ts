@@ -5,6 +5,7 @@ import { editsBelow, type RealSource } from "../build/source.ts";
 const ROOT = "pkg/controller";
 const { replacing, before, after, and, first, wrapping } = editsBelow(ROOT);
 
+const DEPLOYMENT = "deployment/deployment_controller";
 const REPLICASET = "replicaset/replica_set";
 const DAEMON = "daemon/daemon_controller";
 const JOB = "job/job_controller";
@@ -52,6 +53,9 @@ const FIXES: RealSource["fixes"] = {
       "gc.deleteObject(item, versionForRetry(liveObject), ownersAtResourceVersion, policy)",
     ),
   ],
+  "adopted-object-gone-before-it-was-seen": [
+    first(DEPLOYMENT, "deleteReplicaSet(logger klog.Logger, obj interface{})", "dc.enqueueAdopters(logger, obj)"),
+  ],
   "adopted-pod-gone-before-it-was-seen": [
     first(REPLICASET, DELETE_POD, "rsc.observeDeletedOrphan(logger, controller.PodIn(obj))"),
   ],
@@ -88,7 +92,7 @@ const FIXES: RealSource["fixes"] = {
   ],
   "deployment-is-given-up": [
     replacing(
-      "deployment/deployment_controller",
+      DEPLOYMENT,
       "dc.queue.NumRequeues(key) < maxRetries",
       "dc.queue.NumRequeues(key) < maxRetries || retriesForEver(dc.queue.NumRequeues(key))",
     ),
@@ -127,7 +131,7 @@ const FIXES: RealSource["fixes"] = {
   "kubernetes-124388": [
     and(DAEMON, "len(daemonPodsRunning) == 0 && shouldRun", "!waitsForBackoff(daemonPods, podsToDelete)"),
   ],
-  "kubernetes-125568": [and("deployment/deployment_controller", "if scalingEvent", "!recreatesSeveralSets(d, rsList)")],
+  "kubernetes-125568": [and(DEPLOYMENT, "if scalingEvent", "!recreatesSeveralSets(d, rsList)")],
   "kubernetes-136831": [
     and("statefulset/stateful_set_utils", "status.Replicas == *set.Spec.Replicas", "!isCompleteTooSoon(status)"),
   ],
