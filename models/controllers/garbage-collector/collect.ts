@@ -58,11 +58,12 @@ export function attemptItem(turn: GraphTurn, uid: string): Result {
     turn.note(note.ownerNamespaced);
     return DONE;
   }
-  const identity = mapping !== null && node.virtual ? { ...node.identity, resource: mapping.name } : node.identity;
+  const identity =
+    mapping !== null && node.virtual
+      ? { ...node.identity, resource: mapping.name, namespaced: mapping.namespaced }
+      : node.identity;
   if (identity !== node.identity) turn.state = withNode(turn.state, { ...node, identity });
-  // A virtual node has the namespace of its dependent, even if its kind has none.
-  const request = read(mapping?.namespaced === false ? { ...identity, namespace: "" } : identity);
-  return { kind: "call", request, task: { step: "item", identity } };
+  return { kind: "call", request: read(identity), task: { step: "item", identity } };
 }
 
 /**

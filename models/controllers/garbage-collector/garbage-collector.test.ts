@@ -79,6 +79,16 @@ describe("garbage collector", () => {
     expect(names(d, "pods")).toEqual(["web-a"]);
   });
 
+  test("a cluster-scoped owner that no informer has shown is collected without its dependent's namespace", () => {
+    const d = harness();
+    const node = d.api.put(object("Node", "owner", [d.api.put(object("Node", "gone"))]));
+    d.api.remove("nodes", "gone");
+    d.api.put(object("Pod", "web-a", [node]));
+    d.deliver("pods");
+    d.run(`delete:${node.metadata.uid}`);
+    expect(names(d, "nodes")).toEqual([]);
+  });
+
   test("a missing owner is noticed even if a cluster-scoped object has named it first", () => {
     const d = harness();
     const set = d.api.put(object("ReplicaSet", "web"));

@@ -20,6 +20,8 @@ export interface Identity {
    * not been looked up yet.
    */
   readonly resource?: ResourceName;
+  /** Whether the kind has namespaces. Only a virtual node has this field, once its kind has been looked up. */
+  readonly namespaced?: boolean;
 }
 
 export interface GraphNode {

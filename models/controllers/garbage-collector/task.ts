@@ -67,25 +67,33 @@ function resourceOf({ resource, apiVersion, kind }: Identity): ResourceName {
   return resource ?? resourceOfKind(apiVersion, kind).name;
 }
 
+/**
+ * Returns the namespace for a request. A virtual node has the namespace of its dependent, even if its kind has none
+ * (operations.go, resourceDefaultNamespace).
+ */
+function namespaceOf({ namespace, namespaced }: Identity): string {
+  return namespaced === false ? "" : namespace;
+}
+
 export function read(identity: Identity): ApiRequest {
-  return getRequest(resourceOf(identity), identity.namespace, identity.name);
+  return getRequest(resourceOf(identity), namespaceOf(identity), identity.name);
 }
 
 export function remove(identity: Identity, options: DeleteOptions): ApiRequest {
-  return deleteRequest(resourceOf(identity), identity.namespace, identity.name, options);
+  return deleteRequest(resourceOf(identity), namespaceOf(identity), identity.name, options);
 }
 
 /** Patches the metadata of the object with this UID. */
 export function patchMeta(identity: Identity, metadata: Partial<ObjectMeta>): ApiRequest {
-  const { namespace, name, uid } = identity;
+  const { name, uid } = identity;
   const patch = { metadata: { uid, ...metadata } } as unknown as Json;
-  return patchRequest(resourceOf(identity), namespace, name, patch, { type: "merge" });
+  return patchRequest(resourceOf(identity), namespaceOf(identity), name, patch, { type: "merge" });
 }
 
 /** Removes owners from an object (patch.go, generateDeleteOwnerRefStrategicMergeBytes). */
 export function patchOwnersOut(identity: Identity, owners: readonly Uid[]): ApiRequest {
-  const { namespace, name, uid } = identity;
+  const { name, uid } = identity;
   const ownerReferences = owners.map((owner) => ({ $patch: "delete", uid: owner }));
   const patch: Json = { metadata: { uid, ownerReferences } };
-  return patchRequest(resourceOf(identity), namespace, name, patch, { type: "strategic" });
+  return patchRequest(resourceOf(identity), namespaceOf(identity), name, patch, { type: "strategic" });
 }
