@@ -170,6 +170,13 @@ const FIXES: RealSource["fixes"] = {
       "unlessReplaced(set)",
     ),
   ],
+  "restored-reference-during-a-relist": [
+    after(
+      GRAPH,
+      "referencesDiffs(existingNode.owners, accessor.GetOwnerReferences())",
+      "gb.retryIfOwnerIsAbsent(existingNode, accessor.GetOwnerReferences())",
+    ),
+  ],
   "statefulset-counts-below-zero": [
     { ...after(CONTROL, "status.CurrentReplicas--", "keepCurrentCount(&status, replicas[target])"), places: 2 },
   ],
@@ -192,6 +199,16 @@ const FIXES: RealSource["fixes"] = {
     tellingFormerOwner(REPLICASET, "rsc.deletePod(logger, old)"),
     tellingFormerOwner(DAEMON, "dsc.deletePod(logger, old)"),
     tellingFormerOwner(JOB, "jm.deletePod(logger, old, true)"),
+  ],
+  "unobserved-owner-in-a-wrong-namespace": [
+    before(
+      COLLECTOR,
+      "ownerReferences := latest.GetOwnerReferences()",
+      "if hasWrongNamespace(item, latest.GetNamespace()) { return nil }",
+    ),
+  ],
+  "unobserved-owner-with-an-invalid-dependent": [
+    before(GRAPH, "ownerNode.addDependent(n)", "ownerNode = gb.withNamespaceOf(n, owner, ownerNode)"),
   ],
   "unselected-pod-holds-its-job": [
     replacing(JOB, "jm.podControl, j, selector,", "jm.podControl, releasing(j, selector, pods), selector,"),

@@ -1,4 +1,4 @@
-/** The faults of the connection between a workload controller or the scheduler and the API server in a component run. */
+/** The faults of the connection between a controller or the scheduler and the API server in a component run. */
 import { type Arbitrary, fc } from "../../../engine/harness/suite/fast-check.ts";
 import type { Fault } from "../../../engine/simulator/faults.ts";
 import type { ScenarioError } from "../../../raft-suites/members/name-checks.ts";
@@ -28,6 +28,12 @@ export const EXPIRING_WATCHES = {
   client: { pingAfterMs: 400, backoffMs: 10 },
   apiServer: { ringEventsMin: 1, ringEventsMax: 1 },
 };
+
+/** Returns the fault and the settings with which informers miss the events of the next 700 ms, and list again. */
+export function missingEvents(atMs: number, ...resources: readonly string[]): Pick<Inputs, "faults" | "config"> {
+  const messages = resources.map((resource) => `apiWatchEvents ${resource}`);
+  return { faults: [{ kind: "clog", atMs, durationMs: 700, ...FROM_API, messages }], config: EXPIRING_WATCHES };
+}
 
 /** Generates a delay of the events of one or two resources, which begins before the first sync or the first change. */
 function laggingWatches(client: string, resources: readonly string[]): Arbitrary<Disturbance> {
@@ -76,7 +82,12 @@ export function withConnectionFaults(resources: readonly string[], component: Co
     const config = more.config && overlay(own.config ?? {}, more.config);
     return { ...own, ...(config && { config }), faults: [...(own.faults ?? []), ...more.faults] };
   });
-  return { ...component, inputs, takesFaults: true, scenarioError: (scenario) => faultError(client, scenario) };
+  return allowingConnectionFaults({ ...component, inputs }, client);
+}
+
+/** Returns a component whose scenarios may have faults of its connection. It generates no further ones. */
+export function allowingConnectionFaults(component: Component, client = MANAGER): Component {
+  return { ...component, takesFaults: true, scenarioError: (scenario) => faultError(client, scenario) };
 }
 
 /** Returns an error for a fault that is not one of the connection, or that may end too late for the checks. */

@@ -5,9 +5,11 @@ import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
 import { asKubeObject } from "../../cluster/system/requests.ts";
 import { stubUid } from "../../cluster/system/stub-api.ts";
 import { type Action, HOLD, propagation } from "../shared/features/lifecycle/actions.ts";
-import { anyMember, type Member } from "../shared/features/lifecycle/owners.ts";
-import { changeTime, deleting, inOrder, patching } from "./changes.ts";
-import { ago, type Component, listOf } from "./component.ts";
+import { anyMember, type Member, referenceTo } from "../shared/features/lifecycle/owners.ts";
+import { overlay } from "../shared/overlay.ts";
+import { applying, changeTime, deleting, inOrder, patching } from "./changes.ts";
+import { ago, type Component, few, listOf } from "./component.ts";
+import { allowingConnectionFaults, missingEvents } from "./connection-faults.ts";
 
 const INDEXES = [0, 1, 2, 3];
 
@@ -69,8 +71,58 @@ const change: Arbitrary<(members: readonly Member[]) => Action> = fc.oneof(
   })),
 );
 
-/** Four objects of any scope that own each other. Some are gone or being deleted, and some references are wrong. */
-export const GARBAGE_COLLECTOR: Component = {
+/** When objects get a transient owner. Its creation at 300 ms must have ended, so that its UID can be looked up. */
+const ADOPTION_MS = 330;
+
+/** A further object that is created and deleted during a run. */
+interface Transient {
+  readonly member: Member;
+  readonly owners: readonly Edge[];
+  /** The objects that get it as an owner, by index. */
+  readonly dependents: readonly (readonly [at: number, blocks: boolean, otherOwners: readonly Edge[]])[];
+  readonly deletedAtMs: number;
+  readonly policy: string;
+}
+
+/**
+ * Generates a transient object. It is deleted before the collector can read it, soon after that read, or after a ping
+ * has already restarted the watch.
+ */
+const transient: Arbitrary<Transient> = fc.record({
+  member: anyMember("transient", true),
+  owners: fc.oneof(fc.constant([]), edges(1)),
+  dependents: few(
+    fc
+      .constantFrom(...INDEXES)
+      .chain((at) => fc.tuple(fc.constant(at), weighted([3, true], [1, false]), fc.oneof(fc.constant([]), edges(at)))),
+    ([at]) => at,
+  ),
+  deletedAtMs: fc.constantFrom(ADOPTION_MS, 370, 370, 700),
+  policy: fc.oneof(fc.constant("Background"), propagation),
+});
+
+/** Returns the actions that create a transient object, make it the owner of its dependents, and delete it. */
+function lifeOf(members: readonly Member[], { member, owners, dependents, deletedAtMs, policy }: Transient) {
+  const referencesOf = (drawn: readonly Edge[]) => drawn.map((edge) => referenceOf(members, edge));
+  const owned = owners.length > 0 ? { metadata: { ownerReferences: referencesOf(owners) } } : {};
+  const adoptions = dependents.map(([at, blocks, otherOwners]) => {
+    const ownerReferences = [referenceTo(member, blocks), ...referencesOf(otherOwners)];
+    return [ADOPTION_MS, patching(members[at]!.ref, { metadata: { ownerReferences } })] as const;
+  });
+  return [
+    [300, applying(overlay(member.manifest, owned))],
+    ...adoptions,
+    [deletedAtMs, deleting(member.ref, { propagation: policy })],
+  ] as const;
+}
+
+/**
+ * Four objects of any scope that own each other. Some are gone or being deleted, and some references are wrong.
+ *
+ * In a quarter of the runs, a fifth object is created and deleted while the events of its resource are delayed. The
+ * watch then expires, so no informer ever shows that object, unless a finalizer keeps it until the next list.
+ */
+export const GARBAGE_COLLECTOR: Component = allowingConnectionFaults({
   subject: {
     name: "an object with an owner or a finalizer",
     is: ({ metadata }) => metadata.ownerReferences !== undefined || metadata.finalizers !== undefined,
@@ -87,15 +139,19 @@ export const GARBAGE_COLLECTOR: Component = {
       members: fc.tuple(...INDEXES.map((at) => anyMember(`part-${at + 1}`, at === 0))),
       parts: fc.tuple(...INDEXES.map((at) => fc.tuple(stage(at === 0), edges(at)))),
       later: listOf(fc.tuple(changeTime, change), 0, 2),
+      unobserved: fc.oneof({ weight: 3, arbitrary: fc.constant(null) }, { weight: 1, arbitrary: transient }),
     })
-    .map(({ members, parts, later }) => {
+    .map(({ members, parts, later, unobserved }) => {
       const objects = parts.flatMap(([metadata, drawn], at): ManifestSpec[] => {
         if (metadata === null) return [];
         const owned = drawn.length > 0 && { ownerReferences: drawn.map((edge) => referenceOf(members, edge)) };
         const { manifest } = members[at]!;
         return [{ ...manifest, metadata: { ...(manifest["metadata"] as object), ...metadata, ...owned } }];
       });
-      return { objects, workload: inOrder(later.map(([atMs, act]) => [atMs, act(members)])) };
+      const actions = later.map(([atMs, act]) => [atMs, act(members)] as const);
+      if (unobserved === null) return { objects, workload: inOrder(actions) };
+      const workload = inOrder([...actions, ...lifeOf(members, unobserved)]);
+      return { objects, workload, ...missingEvents(290, unobserved.member.ref.resource) };
     })
     .filter(({ objects }) => objects.some((object) => GARBAGE_COLLECTOR.subject.is(asKubeObject(object)))),
-};
+});

@@ -8,7 +8,7 @@ import { objectRef } from "../shared/episode.ts";
 import { overlay } from "../shared/overlay.ts";
 import { applying, deleting, inOrder, patching } from "./changes.ts";
 import type { Inputs } from "./component.ts";
-import { EXPIRING_WATCHES, FROM_API, TO_API } from "./connection-faults.ts";
+import { missingEvents, TO_API } from "./connection-faults.ts";
 
 const DELAY: Extract<Fault, { kind: "clog" }> = {
   kind: "clog",
@@ -19,12 +19,6 @@ const DELAY: Extract<Fault, { kind: "clog" }> = {
 };
 
 const EDITED = { metadata: { annotations: { edited: "true" } } };
-
-/** Returns the fault and the settings with which informers miss the events of the next 700 ms, and list again. */
-function missingEvents(atMs: number, ...resources: readonly string[]): Pick<Inputs, "faults" | "config"> {
-  const messages = resources.map((resource) => `apiWatchEvents ${resource}`);
-  return { faults: [{ kind: "clog", atMs, durationMs: 700, ...FROM_API, messages }], config: EXPIRING_WATCHES };
-}
 
 /**
  * In an eighth of the inputs, deletes the workload and creates it again during the first sync that changes a pod. In

@@ -53,7 +53,9 @@ export function anyMember(name: string, isRoot: boolean): Arbitrary<Member> {
     );
 }
 
-function referenceTo({ ref: { resource, namespace, name }, manifest: { apiVersion, kind } }: Member, blocks: boolean) {
+/** Returns an owner reference whose UID is looked up when the operation that contains it is performed. */
+export function referenceTo({ ref, manifest: { apiVersion, kind } }: Member, blocks: boolean) {
+  const { resource, namespace, name } = ref;
   return { apiVersion, kind, name, uid: `uidOf/${resource}/${namespace}/${name}`, blockOwnerDeletion: blocks };
 }
 
