@@ -7,7 +7,7 @@ import { type ShrinkBudget, shrink } from "../shrinking/shrink.ts";
 import type { Scenario } from "../suite/scenario.ts";
 import type { AnySuite } from "../suite/suite.ts";
 import { compareRun, type DifferingCall, StepComparer, type Versions, visibleEffectsOf } from "./step-comparer.ts";
-import { findDifference, formatValue, type ValueDifference } from "./values.ts";
+import { findDifference, findEnclosingDifference, formatValue, type ValueDifference } from "./values.ts";
 
 /** A difference is only information, so it gets about a second. */
 const BUDGET: ShrinkBudget = { executionsMax: 120, eventsMax: 150_000 };
@@ -99,7 +99,11 @@ function effectDifferences(before: Effects, after: Effects): StepDifference[] {
     return [format("order of effects", { path: "", before: before.map(nameOf), after: after.map(nameOf) })];
   const changed = removed.map((old) => [old, take((effect) => nameOf(effect) === nameOf(old))] as const);
   return [...changed, ...added.map((effect) => [undefined, effect] as const)].map(([old, effect]) =>
-    format(nameOf((old ?? effect)!), findDifference(old && contentOf(old), effect && contentOf(effect))!, ", "),
+    format(
+      nameOf((old ?? effect)!),
+      findEnclosingDifference(old && contentOf(old), effect && contentOf(effect))!,
+      ", ",
+    ),
   );
 }
 

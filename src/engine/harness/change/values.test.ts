@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { findChangedShape, findDifference } from "./values.ts";
+import { findChangedShape, findDifference, findEnclosingDifference } from "./values.ts";
 
 test("the contents of maps, sets and instances count, but their classes do not", () => {
   const logOf = (entries: readonly number[]) =>
@@ -8,6 +8,22 @@ test("the contents of maps, sets and instances count, but their classes do not",
     })();
   expect(findDifference(logOf([1, Number.NaN]), logOf([1, Number.NaN]))).toBeNull();
   expect(findDifference(logOf([1]), logOf([1, 2]))).toEqual({ path: ".entries.0.1.1", before: undefined, after: 2 });
+});
+
+test("the enclosing difference has every field that differs, and no other", () => {
+  const call = (request: object) => ({ message: { id: 1, request: { namespace: "a", ...request } } });
+  const update = call({ verb: "update", resource: "autoscalers", object: { ready: 1 } });
+  expect(findEnclosingDifference(update, call({ verb: "patch", resource: "deployments" }))).toEqual({
+    path: ".message.request",
+    before: { verb: "update", resource: "autoscalers", object: { ready: 1 } },
+    after: { verb: "patch", resource: "deployments" },
+  });
+  expect(findEnclosingDifference({ terms: [1, 2] }, { terms: [1, 3] })).toEqual({
+    path: ".terms.1",
+    before: 2,
+    after: 3,
+  });
+  expect(findEnclosingDifference(update, structuredClone(update))).toBeNull();
 });
 
 test("a first state has another shape if it has other fields or containers, and not for other values", () => {

@@ -30,6 +30,24 @@ export function findDifference(before: unknown, after: unknown): ValueDifference
 }
 
 /**
+ * Returns the innermost object that contains all differences of two values, without its equal fields, or null. The first
+ * difference alone can mislead: a request with another verb may also have another target.
+ */
+export function findEnclosingDifference(before: unknown, after: unknown): ValueDifference | null {
+  const kind = kindOf(before);
+  if ((kind !== "object" && kind !== "array") || kind !== kindOf(after)) return findDifference(before, after);
+  const [one, other] = [before, after] as [Fields, Fields];
+  const keys = Object.keys({ ...one, ...other }).filter((key) => findDifference(one[key], other[key]) !== null);
+  if (keys.length === 0) return null;
+  if (keys.length === 1) {
+    const found = findEnclosingDifference(one[keys[0]!], other[keys[0]!])!;
+    return { ...found, path: `.${keys[0]}${found.path}` };
+  }
+  const differing = (fields: Fields) => Object.fromEntries(keys.map((key) => [key, fields[key]]));
+  return { path: "", before: differing(one), after: differing(other) };
+}
+
+/**
  * Returns the path of a field that only one of two first states has, or that has another kind of container in each.
  *
  * @param countsClasses whether an instance of a class that each version defines for itself counts too
