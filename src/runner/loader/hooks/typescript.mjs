@@ -73,7 +73,11 @@ export function registerModelHooks(file, options) {
   registerHooks(file, options);
 }
 
-function putDirectImportsFirst() {
+/**
+ * Lets the imports between seatrial's own modules bypass Node's resolver and all hooks that are registered so far. The
+ * entry point of each thread calls this, because that resolver takes a quarter of the time of loading a cluster.
+ */
+export function putDirectImportsFirst() {
   directImports?.deregister();
   directImports = importDirectly(!changesOwnModules && !needsSourceHooks);
 }
