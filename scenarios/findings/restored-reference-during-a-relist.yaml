@@ -2,7 +2,8 @@ id: restored-reference-during-a-relist
 title: An object keeps a reference to an absent owner if the reference is removed and restored while the collector's watch is broken
 reference: unreported
 affects: Kubernetes 1.36.3
-evidence: source
+evidence: reproduced
+reproducedOn: simulator
 severity: minor
 consequence: An object without an owner remains until the controller manager restarts.
 preconditions: A client writes a dangling reference again that the collector has just removed, and a list hides both changes.

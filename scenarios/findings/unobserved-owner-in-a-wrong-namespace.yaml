@@ -2,8 +2,9 @@ id: unobserved-owner-in-a-wrong-namespace
 title: A cluster-scoped object with an invalid owner reference is collected if the collector sees its dependent first
 reference: unreported
 affects: Kubernetes 1.36.3
-evidence: source
-severity: minor
+evidence: reproduced
+reproducedOn: simulator
+severity: unsafe
 consequence: An object that is documented as never being collected is deleted, even if the owner that it names exists.
 preconditions: A cluster-scoped object names a namespaced owner, and the collector sees a dependent of it in another namespace before the object itself.
 suites: [control-plane, scheduler, network]

@@ -2,7 +2,8 @@ id: unobserved-owner-with-an-invalid-dependent
 title: The dependents of an owner that is created and deleted unobserved stay if a cluster-scoped object has named it first
 reference: unreported; related to kubernetes#57503 and kubernetes#98040
 affects: Kubernetes 1.36.3
-evidence: source
+evidence: reproduced
+reproducedOn: simulator
 severity: minor
 consequence: The valid dependents of a deleted owner remain until the controller manager restarts.
 preconditions: A cluster-scoped object is the first to name a namespaced owner, which is created and deleted while the collector's watch is broken.
