@@ -23,6 +23,12 @@ test("the enclosing difference has every field that differs, and no other", () =
     before: 2,
     after: 3,
   });
+  const write = (n: number) => ({ metadata: { name: "web", revision: n }, ports: [80, n], key: Uint8Array.of(1, n) });
+  expect(findEnclosingDifference(write(1), write(2))?.after).toEqual({
+    metadata: { revision: 2 },
+    ports: [80, 2],
+    key: "2 bytes",
+  });
   expect(findEnclosingDifference(update, structuredClone(update))).toBeNull();
 });
 

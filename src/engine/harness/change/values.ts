@@ -30,21 +30,33 @@ export function findDifference(before: unknown, after: unknown): ValueDifference
 }
 
 /**
- * Returns the innermost object that contains all differences of two values, without its equal fields, or null. The first
- * difference alone can mislead: a request with another verb may also have another target.
+ * Returns the innermost object that contains all differences of two values, or null. Its equal fields are left out, at
+ * any depth. The first difference alone can mislead: a request with another verb may also have another target.
  */
 export function findEnclosingDifference(before: unknown, after: unknown): ValueDifference | null {
-  const kind = kindOf(before);
-  if ((kind !== "object" && kind !== "array") || kind !== kindOf(after)) return findDifference(before, after);
-  const [one, other] = [before, after] as [Fields, Fields];
-  const keys = Object.keys({ ...one, ...other }).filter((key) => findDifference(one[key], other[key]) !== null);
-  if (keys.length === 0) return null;
-  if (keys.length === 1) {
-    const found = findEnclosingDifference(one[keys[0]!], other[keys[0]!])!;
-    return { ...found, path: `.${keys[0]}${found.path}` };
-  }
-  const differing = (fields: Fields) => Object.fromEntries(keys.map((key) => [key, fields[key]]));
-  return { path: "", before: differing(one), after: differing(other) };
+  const keys = differingKeys(before, after);
+  if (keys === null || keys.length === 0) return findDifference(before, after);
+  if (keys.length > 1) return { path: "", before: withoutEqual(before, after), after: withoutEqual(after, before) };
+  const key = keys[0]!;
+  const found = findEnclosingDifference((before as Fields)[key], (after as Fields)[key])!;
+  return { ...found, path: `.${key}${found.path}` };
+}
+
+/** Returns a value without the fields that are the same in another. It counts bytes, in which no secret is redacted. */
+function withoutEqual(value: unknown, other: unknown): unknown {
+  if (ArrayBuffer.isView(value)) return `${value.byteLength} bytes`;
+  const part = (key: string) => [key, withoutEqual((value as Fields)[key], (other as Fields)[key])];
+  const keys = differingKeys(value, other);
+  return keys === null ? value : Object.fromEntries(keys.map(part));
+}
+
+/** Returns the fields in which two objects differ, or null for other values, such as lists and bytes. */
+function differingKeys(one: unknown, other: unknown): readonly string[] | null {
+  const isRecord = (value: unknown): value is Fields => kindOf(value) === "object" && !ArrayBuffer.isView(value);
+  if (!isRecord(one) || !isRecord(other)) return null;
+  return [...new Set([...Object.keys(one), ...Object.keys(other)])].filter(
+    (key) => findDifference(one[key], other[key]) !== null,
+  );
 }
 
 /**
