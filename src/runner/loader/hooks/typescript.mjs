@@ -74,8 +74,8 @@ export function registerModelHooks(file, options) {
 }
 
 /**
- * Lets the imports between seatrial's own modules bypass Node's resolver and all hooks that are registered so far. The
- * entry point of each thread calls this, because that resolver takes a quarter of the time of loading a cluster.
+ * Lets the imports between seatrial's own modules bypass Node's resolver and the hooks that are registered so far. A
+ * thread that loads suites calls this first, because that resolver takes a quarter of the time of loading a cluster.
  */
 export function putDirectImportsFirst() {
   directImports?.deregister();
