@@ -11,13 +11,17 @@ suites: [control-plane, scheduler, network]
 properties: [workloads/lifecycle/garbage-goes-at-once, workloads/dangling-dependents-go]
 scenario: scenarios/control-plane/restored-reference-during-a-relist.yaml
 # processGraphChanges checks only the references that an update adds to those in its graph.
+# The fix takes a dangling reference out of the graph when the collector removes it, so that a restored one is new.
 edits:
-  - file: models/controllers/garbage-collector/builder.ts
+  - file: models/controllers/garbage-collector/collect.ts
+    find: 'import { note } from "./notes.ts";'
+    replace: |-
+      import { withoutEdge } from "./graph.ts";
+      import { note } from "./notes.ts";
+  - file: models/controllers/garbage-collector/collect.ts
     find: |2
-        const known = nodeOf(turn.state, object.metadata.uid ?? "");
+          turn.note(note.danglingPatched);
     replace: |2
-        const known = nodeOf(turn.state, object.metadata.uid ?? "");
-        if (known !== null && event.type !== "deleted")
-          for (const owner of object.metadata.ownerReferences ?? NO_OWNERS)
-            for (const namespace of ["", known.identity.namespace])
-              if (turn.state.absent.includes(absentKey(owner, namespace))) attemptToDelete(turn, known);
+          turn.note(note.danglingPatched);
+          turn.state = withNode(turn.state, { ...node, owners: node.owners.filter((one) => !dangling.some(({ uid }) => uid === one.uid)) });
+          for (const { uid } of dangling) turn.state = withoutEdge(turn.state, uid, node.identity.uid);

@@ -16,5 +16,6 @@ edits:
     find: |2
         const latest = latestOf(item);
     replace: |2
-        if (node.virtual && identity.namespace !== (item.metadata.namespace ?? "")) return finished(turn, uid);
+        const namesNamespaced = item.metadata.ownerReferences?.some((one) => mappingOf(turn, one)?.namespaced);
+        if (namesNamespaced && node.virtual && identity.namespace !== (item.metadata.namespace ?? "")) return finished(turn, uid);
         const latest = latestOf(item);

@@ -12,11 +12,16 @@ properties: [workloads/lifecycle/garbage-goes-at-once, workloads/dangling-depend
 scenario: scenarios/control-plane/unobserved-owner-with-an-invalid-dependent.yaml
 # The virtual owner has no namespace, so attemptToDeleteWorker forgets it instead of retrying until it is observed.
 # A valid dependent is checked only once, while the owner still exists.
+# The fix gives the virtual owner the namespace in which that check has found it.
 edits:
-  - file: models/controllers/garbage-collector/builder.ts
+  - file: models/controllers/garbage-collector/collect.ts
     find: |2
-            turn.note(note.ownerElsewhere);
+        const isWaiting = isDeleting(owner) && hasFinalizer(owner, FOREGROUND);
     replace: |2
-            turn.note(note.ownerElsewhere);
-            if (owner.virtual && owner.identity.namespace === "" && node.identity.namespace !== "")
-              attemptToDelete(turn, write(turn, virtualNode(reference, node.identity.namespace)));
+        const known = nodeOf(turn.state, reference.uid);
+        if (known?.virtual && known.identity.namespace === "" && task.namespace !== "") {
+          const { apiVersion, kind, name } = reference;
+          turn.state = withNode(turn.state, { ...known, identity: { apiVersion, kind, name, uid: reference.uid, namespace: task.namespace } });
+          attemptToDelete(turn, known);
+        }
+        const isWaiting = isDeleting(owner) && hasFinalizer(owner, FOREGROUND);

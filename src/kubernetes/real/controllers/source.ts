@@ -171,11 +171,7 @@ const FIXES: RealSource["fixes"] = {
     ),
   ],
   "restored-reference-during-a-relist": [
-    after(
-      GRAPH,
-      "referencesDiffs(existingNode.owners, accessor.GetOwnerReferences())",
-      "gb.retryIfOwnerIsAbsent(existingNode, accessor.GetOwnerReferences())",
-    ),
+    before(COLLECTOR, "ownerUIDs := append(ownerRefsToUIDs(dangling),", "gc.forgetOwners(item, dangling)"),
   ],
   "statefulset-counts-below-zero": [
     { ...after(CONTROL, "status.CurrentReplicas--", "keepCurrentCount(&status, replicas[target])"), places: 2 },
@@ -204,11 +200,11 @@ const FIXES: RealSource["fixes"] = {
     before(
       COLLECTOR,
       "ownerReferences := latest.GetOwnerReferences()",
-      "if hasWrongNamespace(item, latest.GetNamespace()) { return nil }",
+      "if gc.wouldSearchWrongNamespace(item, latest) { return nil }",
     ),
   ],
   "unobserved-owner-with-an-invalid-dependent": [
-    before(GRAPH, "ownerNode.addDependent(n)", "ownerNode = gb.withNamespaceOf(n, owner, ownerNode)"),
+    before(COLLECTOR, "return false, owner, nil", "gc.learnNamespace(reference, owner.GetNamespace())"),
   ],
   "unselected-pod-holds-its-job": [
     replacing(JOB, "jm.podControl, j, selector,", "jm.podControl, releasing(j, selector, pods), selector,"),
