@@ -171,6 +171,7 @@ const FIXES: RealSource["fixes"] = {
     ),
   ],
   "restored-reference-during-a-relist": [
+    before(COLLECTOR, "if len(ownerReferences) == 0", "gc.forgetRemovedOwners(item, ownerReferences)"),
     before(COLLECTOR, "ownerUIDs := append(ownerRefsToUIDs(dangling),", "gc.forgetOwners(item, dangling)"),
   ],
   "statefulset-counts-below-zero": [
