@@ -15,7 +15,7 @@ export const toApi = (client: string) => ({ from: client, to: API });
 export const fromApi = (client: string) => ({ from: API, to: client });
 
 export const TO_API = toApi(MANAGER);
-export const FROM_API = fromApi(MANAGER);
+const FROM_API = fromApi(MANAGER);
 
 /** The longest duration of a fault with a trigger. Such a fault may begin after the last change. */
 const TRIGGERED_MS_MAX = 100;
@@ -24,7 +24,7 @@ const TRIGGERED_MS_MAX = 100;
 type Disturbance = Required<Pick<Inputs, "faults">> & Pick<Inputs, "config">;
 
 /** With these settings, a ping reveals that a watch has missed events, and the informer must list again. */
-export const EXPIRING_WATCHES = {
+const EXPIRING_WATCHES = {
   client: { pingAfterMs: 400, backoffMs: 10 },
   apiServer: { ringEventsMin: 1, ringEventsMax: 1 },
 };
