@@ -104,11 +104,10 @@ function seenStatus(
   const { runtime } = turn.state.runtime;
   const ended = containers.filter((one) => one.container === container.name && one.state === "exited");
   const previous = latest.state === "exited" ? ended.at(-2) : ended.at(-1);
+  const containerID = `${runtime}://${latest.id}`;
   const lastState =
     previous === undefined
-      ? latest.attempt > 0 && old?.lastState !== undefined
-        ? old.lastState
-        : undefined
+      ? inheritedLastState(latest, containerID, old)
       : { terminated: terminatedState(runtime, previous) };
   return {
     name: container.name,
@@ -120,8 +119,18 @@ function seenStatus(
     restartCount: Math.max(latest.attempt, old?.restartCount ?? 0),
     image: latest.image,
     imageID: turn.config.reportsDigests === true ? imageIdOf(latest.image) : latest.image,
-    containerID: `${runtime}://${latest.id}`,
+    containerID,
   };
+}
+
+/** Takes the last state from the previous status, if the runtime no longer has the container that ran before. */
+function inheritedLastState(
+  latest: RuntimeContainer,
+  containerID: string,
+  old: ContainerStatus | undefined,
+): ContainerState | undefined {
+  if (latest.attempt === 0 || old === undefined) return undefined;
+  return old.containerID !== containerID && old.state?.terminated !== undefined ? old.state : old.lastState;
 }
 
 /**
