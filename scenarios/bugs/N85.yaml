@@ -10,7 +10,7 @@ edits:
     find: 'history.recommendations.filter(({ at }) => at > now - us).map((one) => one.replicas);'
     replace: 'history.recommendations.map((one) => (us > 0 ? one.replicas : wanted));'
   - file: models/controllers/horizontal-pod-autoscaler/limits.ts
-    find: 'const kept = history.recommendations.filter(({ at }) => at >= now - Math.max(upUs, downUs));'
+    find: 'const kept = history.recommendations.filter(({ at }) => at > now - Math.max(upUs, downUs));'
     replace: 'const kept = history.recommendations;'
 focus:
   system:

@@ -41,7 +41,8 @@ export function limited(
   const most = Math.max(wanted, ...since(downUs));
   const least = Math.min(wanted, ...since(upUs));
   const stabilized = spec.behavior === undefined ? most : Math.min(most, Math.max(least, current));
-  const kept = history.recommendations.filter(({ at }) => at >= now - Math.max(upUs, downUs));
+  // A real clock advances within a sync, so a window of zero does not keep the sync's own initial recommendation.
+  const kept = history.recommendations.filter(({ at }) => at > now - Math.max(upUs, downUs));
   const recommendations = [...kept, { replicas: wanted, at: now }];
   const bound = boundOf(spec, history, now, current, stabilized);
   return {
