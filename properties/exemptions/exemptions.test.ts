@@ -159,6 +159,18 @@ describe("a pod that admission refuses", () => {
     expect(refused(3).put(set("web", 2, { replicas: 1 })).pending).toMatch(/0 ready/);
   });
 
+  test("stays exempt if a former leader was refused last, but only while its successor retries", () => {
+    const former = "controller-manager-2";
+    const cluster = refused(3);
+    const request = { verb: "create", resource: "pods", subresource: "", namespace: "default", object: waiting({}) };
+    const id = cluster.call(former, request);
+    const calls = mapSet(emptyOrderedMap<object>(), id, { tag: { slot: 0, key: "default/web" } });
+    cluster.step(former, { phase: "leading", api: { calls }, slots: slots(1) });
+    cluster.answer(id, statusResponse(forbidden("pods", "b", "")));
+    expect(cluster.step(former, { slots: slots(0) }).pending).toBeNull();
+    expect(cluster.step(MANAGER, { slots: slots(0) }).pending).toMatch(/has 1 of 2 pods/);
+  });
+
   test("is exempt until its priority class exists", () => {
     const cluster = refused(3, { priorityClassName: "high" }).put(quota("2"));
     expect(cluster.put(objectOf("PriorityClass", "low")).pending).toBeNull();

@@ -55,8 +55,11 @@ interface Refusal {
 export class Refusals {
   readonly #processes: readonly ClusterProcess[];
   readonly #ledger: ClusterLedger;
-  /** The last refusal for each workload, by controller name and workload key. */
-  readonly #refusals = new Map<string, Refusal>();
+  /**
+   * By controller name and workload key: the last refusal of each controller manager, the latest first. A former leader
+   * may still work for a while beside its successor.
+   */
+  readonly #refusals = new Map<string, readonly Refusal[]>();
   /** By resource and key: the workloads whose last status write has not succeeded. */
   readonly #unwritten = new Set<string>();
 
@@ -125,13 +128,15 @@ export class Refusals {
    */
   #waiting({ key, object }: Stored): (Refusal & { readonly failures: number }) | null {
     const controller = CONTROLLERS[object.kind];
-    const refusal = this.#refusals.size === 0 ? undefined : this.#refusals.get(`${controller} ${key}`);
-    if (refusal === undefined) return null;
-    const status = controllerIn(this.#stateOf(refusal.manager), controller!);
-    if (status === undefined) return null;
-    const failures = status.failuresOf(key);
-    const isQueued = status.dueAt(key) !== null || status.worksOn(key);
-    return isQueued && failures > 0 && failures >= refusal.failuresBefore ? { ...refusal, failures } : null;
+    if (this.#refusals.size === 0) return null;
+    for (const refusal of this.#refusals.get(`${controller} ${key}`) ?? []) {
+      const status = controllerIn(this.#stateOf(refusal.manager), controller!);
+      if (status === undefined) continue;
+      const failures = status.failuresOf(key);
+      const isQueued = status.dueAt(key) !== null || status.worksOn(key);
+      if (isQueued && failures > 0 && failures >= refusal.failuresBefore) return { ...refusal, failures };
+    }
+    return null;
   }
 
   #answered({ id, from, request }: ApiCall, response: ApiResponse): void {
@@ -144,7 +149,9 @@ export class Refusals {
     const { controller, key, view } = call;
     const failuresBefore = controllerIn(state, controller)!.failuresOf(key);
     const nodes = controller === "daemonset" ? view.all("nodes").map(keyOf) : [];
-    this.#refusals.set(`${controller} ${key}`, { manager: from, request, code, failuresBefore, nodes });
+    const workload = `${controller} ${key}`;
+    const ofOthers = (this.#refusals.get(workload) ?? []).filter(({ manager }) => manager !== from);
+    this.#refusals.set(workload, [{ manager: from, request, code, failuresBefore, nodes }, ...ofOthers]);
   }
 
   #stateOf(id: ProcessId): ClusterState | null {
