@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { findChangedShape, findDifference, findEnclosingDifference } from "./values.ts";
+import { findChangedShape, findDifference, findEnclosingDifference, formatValue } from "./values.ts";
 
 test("the contents of maps, sets and instances count, but their classes do not", () => {
   const logOf = (entries: readonly number[]) =>
@@ -23,12 +23,11 @@ test("the enclosing difference has every field that differs, and no other", () =
     before: 2,
     after: 3,
   });
-  const write = (n: number) => ({ metadata: { name: "web", revision: n }, ports: [80, n], key: Uint8Array.of(1, n) });
-  expect(findEnclosingDifference(write(1), write(2))?.after).toEqual({
-    metadata: { revision: 2 },
-    ports: [80, 2],
-    key: "2 bytes",
-  });
+  const write = (n: number) => ({ metadata: { name: "web", revision: n }, ports: [80, n], key: Buffer.of(1, n) });
+  expect(formatValue(findEnclosingDifference(write(1), write(2))?.after)).toBe(
+    '{"metadata":{"revision":2},"ports":[80,2],"key":"2 bytes"}',
+  );
+  expect(findEnclosingDifference([{ verb: "put", key: "a" }], [{ verb: "get", key: "b" }])?.path).toBe(".0");
   expect(findEnclosingDifference(update, structuredClone(update))).toBeNull();
 });
 

@@ -30,8 +30,8 @@ export function findDifference(before: unknown, after: unknown): ValueDifference
 }
 
 /**
- * Returns the innermost object that contains all differences of two values, or null. Its equal fields are left out, at
- * any depth. The first difference alone can mislead: a request with another verb may also have another target.
+ * Returns the innermost object or list that contains all differences of two values, or null. The equal fields of objects
+ * are left out. The first difference alone can mislead: a request with another verb may also have another target.
  */
 export function findEnclosingDifference(before: unknown, after: unknown): ValueDifference | null {
   const keys = differingKeys(before, after);
@@ -42,21 +42,19 @@ export function findEnclosingDifference(before: unknown, after: unknown): ValueD
   return { ...found, path: `.${key}${found.path}` };
 }
 
-/** Returns a value without the fields that are the same in another. It counts bytes, in which no secret is redacted. */
+/** Returns a value without the fields that are the same in another. A list keeps all its elements. */
 function withoutEqual(value: unknown, other: unknown): unknown {
-  if (ArrayBuffer.isView(value)) return `${value.byteLength} bytes`;
-  const part = (key: string) => [key, withoutEqual((value as Fields)[key], (other as Fields)[key])];
   const keys = differingKeys(value, other);
-  return keys === null ? value : Object.fromEntries(keys.map(part));
+  if (keys === null || Array.isArray(value)) return value;
+  return Object.fromEntries(keys.map((key) => [key, withoutEqual((value as Fields)[key], (other as Fields)[key])]));
 }
 
-/** Returns the fields in which two objects differ, or null for other values, such as lists and bytes. */
-function differingKeys(one: unknown, other: unknown): readonly string[] | null {
-  const isRecord = (value: unknown): value is Fields => kindOf(value) === "object" && !ArrayBuffer.isView(value);
-  if (!isRecord(one) || !isRecord(other)) return null;
-  return [...new Set([...Object.keys(one), ...Object.keys(other)])].filter(
-    (key) => findDifference(one[key], other[key]) !== null,
-  );
+/** Returns the keys at which two objects or two lists differ, or null for other values. */
+function differingKeys(before: unknown, after: unknown): readonly string[] | null {
+  const kind = kindOf(before);
+  if ((kind !== "object" && kind !== "array") || kind !== kindOf(after) || ArrayBuffer.isView(before)) return null;
+  const [one, other] = [before, after] as [Fields, Fields];
+  return Object.keys({ ...one, ...other }).filter((key) => findDifference(one[key], other[key]) !== null);
 }
 
 /**
@@ -79,9 +77,14 @@ export function findChangedShape(before: unknown, after: unknown, countsClasses:
   return null;
 }
 
-/** Formats a value as JSON, with the contents of its maps and sets. */
+/** Formats a value as JSON, with the contents of maps and sets. Bytes are only counted: they may hold a secret. */
 export function formatValue(value: unknown): string {
-  const replace = (_key: string, part: unknown) => (kindOf(part) === "collection" ? [...(part as Set<unknown>)] : part);
+  function replace(this: Fields, key: string, part: unknown): unknown {
+    // A Buffer has already been converted by its toJSON.
+    const original = this[key];
+    if (ArrayBuffer.isView(original)) return `${original.byteLength} bytes`;
+    return kindOf(part) === "collection" ? [...(part as Set<unknown>)] : part;
+  }
   return JSON.stringify(value, replace) ?? "nothing";
 }
 
