@@ -123,7 +123,7 @@ function seenStatus(
   };
 }
 
-/** Takes the last state from the previous status, if the runtime no longer has the container that ran before. */
+/** Takes the last state of a restarted container from the previous status, if the runtime no longer has its end. */
 function inheritedLastState(
   latest: RuntimeContainer,
   containerID: string,

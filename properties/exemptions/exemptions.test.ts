@@ -159,16 +159,26 @@ describe("a pod that admission refuses", () => {
     expect(refused(3).put(set("web", 2, { replicas: 1 })).pending).toMatch(/0 ready/);
   });
 
-  test("stays exempt if a former leader was refused last, but only while its successor retries", () => {
-    const former = "controller-manager-2";
-    const cluster = refused(3);
+  /** The other manager is refused once, and then no longer retries. */
+  const withOtherRefused = (cluster: ClusterHarness) => {
+    const other = "controller-manager-2";
     const request = { verb: "create", resource: "pods", subresource: "", namespace: "default", object: waiting({}) };
-    const id = cluster.call(former, request);
+    const id = cluster.call(other, request);
     const calls = mapSet(emptyOrderedMap<object>(), id, { tag: { slot: 0, key: "default/web" } });
-    cluster.step(former, { phase: "leading", api: { calls }, slots: slots(1) });
+    cluster.step(other, { phase: "leading", api: { calls }, slots: slots(1) });
     cluster.answer(id, statusResponse(forbidden("pods", "b", "")));
-    expect(cluster.step(former, { slots: slots(0) }).pending).toBeNull();
+    return cluster.step(other, { slots: slots(0) });
+  };
+
+  test("stays exempt if a former leader was refused last, but only while its successor retries", () => {
+    const cluster = withOtherRefused(refused(3));
+    expect(cluster.pending).toBeNull();
     expect(cluster.step(MANAGER, { slots: slots(0) }).pending).toMatch(/has 1 of 2 pods/);
+  });
+
+  test("is not exempt by a refusal from before another manager's term", () => {
+    const cluster = withOtherRefused(refused(1).step(MANAGER, { phase: "standby" }));
+    expect(cluster.step(MANAGER, { phase: "leading", slots: slots(1) }).pending).toMatch(/has 1 of 2 pods/);
   });
 
   test("is exempt until its priority class exists", () => {

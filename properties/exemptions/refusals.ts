@@ -56,8 +56,8 @@ export class Refusals {
   readonly #processes: readonly ClusterProcess[];
   readonly #ledger: ClusterLedger;
   /**
-   * By controller name and workload key: the last refusal of each controller manager, the latest first. A former leader
-   * may still work for a while beside its successor.
+   * By controller name and workload key: the last refusal, and then those of the other managers that were working at
+   * that time. A former leader may still work for a while beside its successor.
    */
   readonly #refusals = new Map<string, readonly Refusal[]>();
   /** By resource and key: the workloads whose last status write has not succeeded. */
@@ -124,7 +124,7 @@ export class Refusals {
 
   /**
    * Returns the latest request of a workload's controller that admission refused, if the controller is still retrying,
-   * and otherwise null. A workload whose key the controller has dropped from its queue is not exempt from converging.
+   * and otherwise null. A workload whose key no working manager has in its queue is not exempt from converging.
    */
   #waiting({ key, object }: Stored): (Refusal & { readonly failures: number }) | null {
     const controller = CONTROLLERS[object.kind];
@@ -150,8 +150,10 @@ export class Refusals {
     const failuresBefore = controllerIn(state, controller)!.failuresOf(key);
     const nodes = controller === "daemonset" ? view.all("nodes").map(keyOf) : [];
     const workload = `${controller} ${key}`;
-    const ofOthers = (this.#refusals.get(workload) ?? []).filter(({ manager }) => manager !== from);
-    this.#refusals.set(workload, [{ manager: from, request, code, failuresBefore, nodes }, ...ofOthers]);
+    const isRival = ({ manager }: Refusal) =>
+      manager !== from && controllerIn(this.#stateOf(manager), controller) !== undefined;
+    const ofRivals = (this.#refusals.get(workload) ?? []).filter(isRival);
+    this.#refusals.set(workload, [{ manager: from, request, code, failuresBefore, nodes }, ...ofRivals]);
   }
 
   #stateOf(id: ProcessId): ClusterState | null {
