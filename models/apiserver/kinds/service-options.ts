@@ -6,10 +6,7 @@ import { validateBalancer } from "./ingress.ts";
 import { ipAddress, qualifiedName } from "./names.ts";
 import { type Place, top } from "./place.ts";
 
-/**
- * Applies the defaults for a service that a client has sent: the IP families, even for a headless service, and the
- * `ipMode` of each load balancer address (initIPFamilies, SetDefaults_Service).
- */
+/** Applies the defaults for a service that a client has sent: the IP families, even if it is headless (initIPFamilies). */
 export function withSentDefaults(service: Service): Service {
   const { type, clusterIP, selector } = service.spec;
   if (type === "ExternalName") return service;
@@ -24,9 +21,13 @@ export function withSentDefaults(service: Service): Service {
     isDual && spec.ipFamilies?.length === 1
       ? { ...spec, ipFamilies: [first, first === "IPv4" ? "IPv6" : "IPv4"] }
       : spec;
-  const complete = mapped(service, "spec", () => both as Service["spec"]);
-  if (type !== "LoadBalancer") return complete;
-  return mappedAt(complete, "status.loadBalancer.ingress.*", (one) =>
+  return mapped(service, "spec", () => both as Service["spec"]);
+}
+
+/** Gives each address of a load balancer its default `ipMode` (SetDefaults_Service). */
+export function withBalancerDefaults(service: Service): Service {
+  if (service.spec?.type !== "LoadBalancer") return service;
+  return mappedAt(service, "status.loadBalancer.ingress.*", (one) =>
     one["ip"] ? filled(one, { ipMode: "VIP" }) : one,
   );
 }

@@ -10,17 +10,23 @@ import { filled, mapped, mappedList } from "./fill.ts";
 import { validateLabels } from "./meta.ts";
 import { dnsLabel, dnsSubdomain, ipAddress, portName, portNumber } from "./names.ts";
 import { top } from "./place.ts";
-import { serviceWarnings, validateBalancers, validateSentService, withSentDefaults } from "./service-options.ts";
+import {
+  serviceWarnings,
+  validateBalancers,
+  validateSentService,
+  withBalancerDefaults,
+  withSentDefaults,
+} from "./service-options.ts";
 
 export const SERVICE: KindRules<Service> = {
   name: dnsLabel,
-  defaults: (service) => mapped(service, "spec", serviceDefaults),
+  defaults: (service) => withBalancerDefaults(mapped(service, "spec", serviceDefaults)),
   create: (service) => ({ ...withoutUnusedPolicy(service), status: { loadBalancer: {} } }),
   update: (service, old) => withoutUnusedPolicy(keepAllocated(service, old)),
   validate: validateService,
   validateUpdate: validateServiceUpdate,
   validateVersion: (_version, service, old, errors) => validateSentService(top(service, errors), old),
-  validateSentStatus: (service, _old, errors) => validateBalancers(top(service, errors)),
+  validateStatus: (service, _old, errors) => validateBalancers(top(service, errors)),
   createsOnUpdate: true,
   stamp: withSentDefaults,
   warnings: serviceWarnings,
