@@ -31,6 +31,13 @@ test("only a request within its timeout excuses a late renewal", () => {
   expect(run.tick(1).violated).toMatch(/has not renewed its lease/);
 });
 
+test("a request does not time out while the client's timer is late", () => {
+  const run = new KubeletHarness(heartbeatsKeepComing);
+  const calls = mapSet(run.state.api.calls, "1", { informer: -1, request: { resource: "leases" } });
+  expect(run.step({ api: { ...run.state.api, calls, wakeAt: 1 } }).tick(1, 30, 1, 11).violated).toBeNull();
+  expect(run.step({ api: { ...run.state.api, wakeAt: 1e12 } }).tick(1, 11).violated).toMatch(/has not renewed/);
+});
+
 test("a kubelet that has not registered its node must keep trying", () => {
   const run = new KubeletHarness(heartbeatsKeepComing, {}, { leaseRenewUs: Infinity });
   expect(run.step({ node: { isRegistered: false } }).tick(1, 315).violated).toMatch(/has not reported its node/);

@@ -137,13 +137,15 @@ export class KubeletView {
 
   /**
    * Whether the kubelet waits for the answer to a request about a resource, and the request's timeout has not passed.
-   * Call this at each periodic check.
+   * A timeout does not count while the client's timer is late, as it is if a pause came just before it was set. Call
+   * this at each periodic check.
    */
   awaits(resource: ResourceName): boolean {
-    const { requestTimeoutUs } = this.config.api;
-    return mapEntries(this.state.api.calls).some(
+    const { calls, wakeAt } = this.state.api;
+    const limitUs = wakeAt > 0 && wakeAt <= this.now ? Infinity : this.config.api.requestTimeoutUs;
+    return mapEntries(calls).some(
       ([id, { request, informer }]) =>
-        informer < 0 && request.resource === resource && this.heldUs(`call ${id}`) <= requestTimeoutUs,
+        informer < 0 && request.resource === resource && this.heldUs(`call ${id}`) <= limitUs,
     );
   }
 
