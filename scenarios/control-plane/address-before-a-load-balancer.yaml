@@ -7,32 +7,36 @@ component: apiserver
 system:
   nodes: 1
   objects:
-    - apiVersion: v1
-      kind: Service
-      metadata: { name: node-port }
-      spec: { type: NodePort, selector: { app: web }, ports: [{ port: 80 }] }
-    - apiVersion: v1
-      kind: Service
-      metadata: { name: balancer }
-      spec: &balancer { type: LoadBalancer, selector: { app: web }, ports: [{ port: 80 }] }
+    - { apiVersion: v1, kind: Namespace, metadata: { name: team } }
 
 workload:
+  - kind: create
+    atMs: 50
+    objects:
+      - apiVersion: v1
+        kind: Service
+        metadata: { name: node-port }
+        spec: { type: NodePort, selector: { app: web }, ports: [{ port: 80 }] }
+      - apiVersion: v1
+        kind: Service
+        metadata: { name: balancer }
+        spec: &balancer { type: LoadBalancer, selector: { app: web }, ports: [{ port: 80 }] }
   - kind: raw
-    atMs: 100
+    atMs: 300
     resource: services
     name: node-port
     verb: patch
     subresource: status
     patch: { status: { loadBalancer: { ingress: [{ ip: 192.0.2.1 }] } } }
   - kind: raw
-    atMs: 100
+    atMs: 300
     resource: services
     name: balancer
     verb: patch
     subresource: status
     patch: { status: { loadBalancer: { ingress: [{ ip: 192.0.2.1 }] } } }
   - kind: raw
-    atMs: 200
+    atMs: 600
     resource: services
     name: node-port
     verb: update
@@ -43,7 +47,7 @@ workload:
       metadata: { name: node-port, labels: { edited: "yes" }, resourceVersion: versionOf/services/default/node-port }
       spec: *balancer
   - kind: raw
-    atMs: 200
+    atMs: 600
     resource: services
     name: balancer
     verb: update
@@ -54,6 +58,6 @@ workload:
       metadata: { name: balancer, labels: { edited: "yes" }, resourceVersion: versionOf/services/default/balancer }
       spec: *balancer
 
-phases: { chaosMs: 5500 }
+phases: { chaosMs: 6000 }
 
 expect: { verdict: holds, regressionOf: apiserver/status-apart-from-spec }
