@@ -30,8 +30,8 @@ export function findDifference(before: unknown, after: unknown): ValueDifference
 }
 
 /**
- * Returns the innermost object or list that contains all differences of two values, or null. The equal fields of objects
- * are left out. The first difference alone can mislead: a request with another verb may also have another target.
+ * Returns the innermost object or list that contains all differences of two values, or null. Equal fields are left out,
+ * except in a list. The first difference alone can mislead: a request with another verb may also have another target.
  */
 export function findEnclosingDifference(before: unknown, after: unknown): ValueDifference | null {
   const keys = differingKeys(before, after);
