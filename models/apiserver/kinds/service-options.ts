@@ -1,4 +1,7 @@
-/** The rules for a service that a client has sent, about fields that the models do not read (core/validation, validateService). */
+/**
+ * The rules for the fields of a service that the models hardly read (core/validation, validateService). Those of its
+ * status apply to every request, and the others only to a service that a client has sent.
+ */
 import type { Service } from "../../machinery/kinds/index.ts";
 import { needsHealthCheck } from "../allocation/index.ts";
 import { filled, mapped, mappedAt } from "./fill.ts";
