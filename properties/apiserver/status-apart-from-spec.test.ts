@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { updateRequest } from "../../models/machinery/client/requests.ts";
 import { ClusterHarness, objectOf, withMeta } from "../cluster/testing.ts";
 import { statusApartFromSpec } from "./status-apart-from-spec.ts";
 
@@ -28,6 +29,24 @@ test("holds when each write changes its own part", () => {
 test("violated when a write changes the other part", () => {
   expect(after("", 2, 2)).toBe("update of deployments default/web by kubectl has changed its status");
   expect(after("status", 2, 2)).toBe("update of the status of deployments default/web by kubectl has changed its spec");
+});
+
+test("a Service that gets another type may lose the status of its load balancer, and nothing else", () => {
+  const service = (type: string, status: object) => objectOf("Service", "web", { spec: { type }, status });
+  const conditions = [{ type: "Ready", status: "True" }];
+  const violated = (type: string, status: object) => {
+    const run = new ClusterHarness(statusApartFromSpec).put(
+      service("LoadBalancer", { conditions, loadBalancer: { ingress: [{ ip: "192.0.2.1" }] } }),
+    );
+    const object = service(type, status);
+    const id = run.call("kubectl", updateRequest(withMeta(object, { resourceVersion: "2" })));
+    return run.put(object).done(id, object).violated;
+  };
+  const changed = "update of services default/web by kubectl has changed its status";
+  expect(violated("NodePort", { conditions, loadBalancer: {} })).toBeNull();
+  expect(violated("LoadBalancer", { conditions, loadBalancer: {} })).toBe(changed);
+  expect(violated("NodePort", { loadBalancer: {} })).toBe(changed);
+  expect(violated("NodePort", { conditions, loadBalancer: { ingress: [{ ip: "192.0.2.2" }] } })).toBe(changed);
 });
 
 const target = { resource: "deployments", namespace: "default", name: "web" };

@@ -1,6 +1,7 @@
 import type { RequestId } from "../../models/kernel/index.ts";
 import type { ApiRequest, PatchRequest, UpdateRequest } from "../../models/machinery/api.ts";
 import type { UnstructuredObject } from "../../models/machinery/kinds/index.ts";
+import { valueAt } from "../../models/machinery/meta.ts";
 import { resourceNamed } from "../../models/machinery/resources.ts";
 import type { Revision } from "../../models/store/types.ts";
 import { callLedgerOf, keyOfRequest, objectAnswered } from "../cluster/calls.ts";
@@ -49,7 +50,7 @@ export const statusApartFromSpec: ClusterProperty = {
         const after = change?.after as UnstructuredObject | null | undefined;
         if (!before || !after) return;
         const field = fixedPartOf(request);
-        if (!same(before[field], after[field]))
+        if (!same(before[field], after[field]) && !(field === "status" && losesItsLoadBalancer(before, after)))
           context.violate(
             `${request.verb} of ${request.subresource === "status" ? "the status of " : ""}${request.resource} ${key} by ${from} has changed its ${field}`,
             { revision: change!.revision },
@@ -62,6 +63,16 @@ export const statusApartFromSpec: ClusterProperty = {
 
 function fixedPartOf({ subresource }: UpdateRequest | PatchRequest): "spec" | "status" {
   return subresource === "status" ? "spec" : "status";
+}
+
+/**
+ * Whether a Service is not of type LoadBalancer, and its status has changed only by an emptied `loadBalancer`. The API
+ * server makes that change together with the change of type (dropTypeDependentFields).
+ */
+function losesItsLoadBalancer(before: UnstructuredObject, after: UnstructuredObject): boolean {
+  if (after.apiVersion !== "v1" || after.kind !== "Service") return false;
+  if (valueAt(after, ".spec.type") === "LoadBalancer") return false;
+  return same({ ...(before["status"] as Fields), loadBalancer: {} }, after["status"]);
 }
 
 /**

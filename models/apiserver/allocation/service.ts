@@ -33,6 +33,14 @@ export function needsHealthCheck({ type, externalTrafficPolicy }: ServiceSpec): 
   return type === "LoadBalancer" && externalTrafficPolicy === "Local";
 }
 
+/**
+ * Whether a service can be reached from outside the cluster: by a node port, a load balancer or external IPs
+ * (ExternallyAccessible).
+ */
+export function isExternallyAccessible({ type, externalIPs = [] }: Partial<ServiceSpec>): boolean {
+  return type === "NodePort" || type === "LoadBalancer" || (type === "ClusterIP" && externalIPs.length > 0);
+}
+
 /** Returns the cluster IP that a service holds, or "" if it has none (IsServiceIPSet). */
 export function heldIP(service: Service): string {
   const { clusterIP = "" } = service.spec;
@@ -101,8 +109,8 @@ function withNodePorts(spec: ServiceSpec, old: ServiceSpec): ServiceSpec {
 }
 
 /**
- * Removes the fields that only the old type of the service could have, unless the update changes them
- * (dropTypeDependentFields).
+ * Removes the fields that only the old type of the service could have, unless the update changes them. The status of
+ * the load balancer is cleared at once, although its controller deletes it later (dropTypeDependentFields).
  */
 export function withoutTypeDependent(service: Service, old: Service): Service {
   const spec: { -readonly [K in keyof ServiceSpec]: ServiceSpec[K] } = { ...service.spec };
@@ -123,13 +131,13 @@ export function withoutTypeDependent(service: Service, old: Service): Service {
     if (before.loadBalancerClass === spec.loadBalancerClass) delete spec.loadBalancerClass;
   }
   if (
-    needsNodePort(before) &&
-    !needsNodePort(spec) &&
-    (spec.externalIPs ?? []).length === 0 &&
+    isExternallyAccessible(before) &&
+    !isExternallyAccessible(spec) &&
     before.externalTrafficPolicy === spec.externalTrafficPolicy
   )
     delete spec.externalTrafficPolicy;
-  return { ...service, spec };
+  if (spec.type === "LoadBalancer" || service.status?.loadBalancer === undefined) return { ...service, spec };
+  return { ...service, spec, status: { ...service.status, loadBalancer: {} } };
 }
 
 function same(one: string | number | undefined, other: string | number | undefined): boolean {

@@ -104,8 +104,8 @@ export function validateBalancers(service: Place): void {
   for (const balancer of balancers.items) {
     validateBalancer(balancer);
     const mode = balancer.at("ipMode");
-    if (mode.isSet && balancer.at("ip").isEmpty) mode.forbid("may not be specified when `ip` is not set");
-    else mode.oneOf(["Proxy", "VIP"]);
+    if (!balancer.at("ip").isEmpty) mode.requireOneOf(["Proxy", "VIP"], "must be specified when `ip` is set");
+    else if (mode.isSet) mode.forbid("may not be specified when `ip` is not set");
   }
 }
 

@@ -1,7 +1,7 @@
 import { deepEqual } from "../../machinery/equality.ts";
 import type { Service, ServicePort, ServiceSpec } from "../../machinery/kinds/index.ts";
 import { legacyCidrErrors } from "../../machinery/net/index.ts";
-import { needsHealthCheck, withAllocated, withoutTypeDependent } from "../allocation/index.ts";
+import { isExternallyAccessible, needsHealthCheck, withAllocated, withoutTypeDependent } from "../allocation/index.ts";
 import type { KindRules } from "./base.ts";
 import { validateOneOf } from "./common.ts";
 import { endpointAddress } from "./endpoints.ts";
@@ -51,14 +51,6 @@ function serviceDefaults(spec: ServiceSpec): ServiceSpec {
   if (result.type === "LoadBalancer") result = filled(result, { allocateLoadBalancerNodePorts: true });
   if (result.clusterIP) result = filled(result, { clusterIPs: [result.clusterIP] });
   return mapped(result, "ports", (ports) => mappedList(ports, portDefaults));
-}
-
-/**
- * Whether a service can be reached from outside the cluster: by a node port, a load balancer or external IPs
- * (pkg/api/service ExternallyAccessible).
- */
-function isExternallyAccessible({ type, externalIPs = [] }: Partial<ServiceSpec>): boolean {
-  return type === "NodePort" || type === "LoadBalancer" || (type === "ClusterIP" && externalIPs.length > 0);
 }
 
 function portDefaults(port: ServicePort): ServicePort {

@@ -142,6 +142,30 @@ describe("an update", () => {
     expect(taken("servicenodeports")).toEqual([]);
   });
 
+  const ADDRESS = { loadBalancer: { ingress: [{ ip: "192.0.2.1" }] } };
+  const patched = (patch, subresource = "") =>
+    world.object<Service>("a", patchRequest("services", "default", "x", patch, { subresource }));
+
+  test("to another type clears the status of the load balancer", () => {
+    made("x", { type: "LoadBalancer" });
+    patched({ status: ADDRESS }, "status");
+    expect(patched({ metadata: { labels: { k: "v" } } }).status).toMatchObject(ADDRESS);
+    expect(patched({ spec: { type: "NodePort" } }).status).toEqual({ loadBalancer: {} });
+  });
+
+  test("of the status that names another type gets no default ipMode, and is refused", () => {
+    const stored = made("x", { type: "LoadBalancer" });
+    const sent = { ...stored, spec: { ...stored.spec, type: "NodePort" }, status: ADDRESS };
+    expect(world.failure("a", updateRequest(sent, "status")).message).toContain(
+      "status.loadBalancer.ingress[0].ipMode: Required value: must be specified when `ip` is set",
+    );
+  });
+
+  test("that removes the last external IP removes the external traffic policy too", () => {
+    expect(made("x", { externalIPs: ["192.0.2.7"] }).spec.externalTrafficPolicy).toBe("Cluster");
+    expect(patched({ spec: { externalIPs: null } }).spec.externalTrafficPolicy).toBeUndefined();
+  });
+
   test("that meets a conflict gives back what it took, and is tried again", () => {
     made("x");
     const type = patchRequest("services", "default", "x", { spec: { type: "NodePort" } });
