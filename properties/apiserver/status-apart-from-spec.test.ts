@@ -31,7 +31,7 @@ test("violated when a write changes the other part", () => {
   expect(after("status", 2, 2)).toBe("update of the status of deployments default/web by kubectl has changed its spec");
 });
 
-test("a Service that gets another type may lose the status of its load balancer, and nothing else", () => {
+test("a Service that gets another type loses the address of its load balancer, and nothing else", () => {
   const service = (type: string, status: object) => objectOf("Service", "web", { spec: { type }, status });
   const conditions = [{ type: "Ready", status: "True" }];
   const violated = (type: string, status: object) => {
@@ -46,6 +46,9 @@ test("a Service that gets another type may lose the status of its load balancer,
   expect(violated("NodePort", { conditions, loadBalancer: {} })).toBeNull();
   expect(violated("LoadBalancer", { conditions, loadBalancer: {} })).toBe(changed);
   expect(violated("NodePort", { loadBalancer: {} })).toBe(changed);
+  expect(violated("NodePort", { conditions, loadBalancer: { ingress: [{ ip: "192.0.2.1" }] } })).toBe(
+    "update of services default/web by kubectl has kept the address of its load balancer",
+  );
   expect(violated("NodePort", { conditions, loadBalancer: { ingress: [{ ip: "192.0.2.2" }] } })).toBe(changed);
 });
 

@@ -12,7 +12,8 @@ import { remember } from "./history.ts";
 export const statusApartFromSpec: ClusterProperty = {
   id: "apiserver/status-apart-from-spec",
   kind: "always",
-  summary: "A write to the status subresource changes no spec, and a write to the object changes no status.",
+  summary:
+    "A write to the status subresource changes no spec, and a write to the object changes no status. A Service that stops being a LoadBalancer only loses its address.",
   source:
     'kubernetes api-conventions, Spec and Status: "The PUT and POST verbs on objects MUST ignore the status values", and the status subresource ignores all else',
   monitor(context) {
@@ -50,11 +51,14 @@ export const statusApartFromSpec: ClusterProperty = {
         const after = change?.after as UnstructuredObject | null | undefined;
         if (!before || !after) return;
         const field = fixedPartOf(request);
-        if (!same(before[field], after[field]) && !(field === "status" && losesItsLoadBalancer(before, after)))
-          context.violate(
-            `${request.verb} of ${request.subresource === "status" ? "the status of " : ""}${request.resource} ${key} by ${from} has changed its ${field}`,
-            { revision: change!.revision },
-          );
+        const isCleared = field === "status" && losesItsLoadBalancer(before, after);
+        const expected = isCleared ? { ...(before["status"] as Fields), loadBalancer: {} } : before[field];
+        if (same(expected, after[field])) return;
+        const target = `${request.subresource === "status" ? "the status of " : ""}${request.resource} ${key}`;
+        const error = same(before[field], after[field])
+          ? "kept the address of its load balancer"
+          : `changed its ${field}`;
+        context.violate(`${request.verb} of ${target} by ${from} has ${error}`, { revision: change!.revision });
       },
     });
     return calls.with();
@@ -66,13 +70,13 @@ function fixedPartOf({ subresource }: UpdateRequest | PatchRequest): "spec" | "s
 }
 
 /**
- * Whether a Service is not of type LoadBalancer, and its status has changed only by an emptied `loadBalancer`. The API
- * server makes that change together with the change of type (dropTypeDependentFields).
+ * Whether a write changes the type of a Service away from LoadBalancer while it has an address. The API server then
+ * empties `status.loadBalancer` (dropTypeDependentFields).
  */
 function losesItsLoadBalancer(before: UnstructuredObject, after: UnstructuredObject): boolean {
   if (after.apiVersion !== "v1" || after.kind !== "Service") return false;
-  if (valueAt(after, ".spec.type") === "LoadBalancer") return false;
-  return same({ ...(before["status"] as Fields), loadBalancer: {} }, after["status"]);
+  if (valueAt(before, ".spec.type") !== "LoadBalancer" || valueAt(after, ".spec.type") === "LoadBalancer") return false;
+  return valueAt(before, ".status.loadBalancer.ingress") !== undefined;
 }
 
 /**

@@ -109,8 +109,9 @@ function withNodePorts(spec: ServiceSpec, old: ServiceSpec): ServiceSpec {
 }
 
 /**
- * Removes the fields that only the old type of the service could have, unless the update changes them. The status of
- * the load balancer is cleared at once, although its controller deletes it later (dropTypeDependentFields).
+ * Removes the fields that only the old type of the service could have, unless the update changes them. Also clears
+ * `status.loadBalancer` unless the new type is LoadBalancer, although the load balancer itself is deleted later
+ * (dropTypeDependentFields).
  */
 export function withoutTypeDependent(service: Service, old: Service): Service {
   const spec: { -readonly [K in keyof ServiceSpec]: ServiceSpec[K] } = { ...service.spec };

@@ -104,8 +104,10 @@ export function validateBalancers(service: Place): void {
   for (const balancer of balancers.items) {
     validateBalancer(balancer);
     const mode = balancer.at("ipMode");
-    if (!balancer.at("ip").isEmpty) mode.requireOneOf(["Proxy", "VIP"], "must be specified when `ip` is set");
-    else if (mode.isSet) mode.forbid("may not be specified when `ip` is not set");
+    const hasIP = !balancer.at("ip").isEmpty;
+    if (mode.isSet && !hasIP) mode.forbid("may not be specified when `ip` is not set");
+    else if (mode.isSet) mode.oneOf(["Proxy", "VIP"]);
+    else if (hasIP) mode.missing("must be specified when `ip` is set");
   }
 }
 

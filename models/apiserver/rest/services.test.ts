@@ -153,7 +153,7 @@ describe("an update", () => {
     expect(patched({ spec: { type: "NodePort" } }).status).toEqual({ loadBalancer: {} });
   });
 
-  test("of the status that names another type gets no default ipMode, and is refused", () => {
+  test("of the status is refused if its spec names another type, because its address then gets no ipMode", () => {
     const stored = made("x", { type: "LoadBalancer" });
     const sent = { ...stored, spec: { ...stored.spec, type: "NodePort" }, status: ADDRESS };
     expect(world.failure("a", updateRequest(sent, "status")).message).toContain(
