@@ -31,8 +31,9 @@ test("violated when a write changes the other part", () => {
   expect(after("status", 2, 2)).toBe("update of the status of deployments default/web by kubectl has changed its spec");
 });
 
+const service = (type: string, status: object) => objectOf("Service", "web", { spec: { type }, status });
+
 test("a Service that gets another type loses the address of its load balancer, and nothing else", () => {
-  const service = (type: string, status: object) => objectOf("Service", "web", { spec: { type }, status });
   const conditions = [{ type: "Ready", status: "True" }];
   const violated = (type: string, status: object) => {
     const run = new ClusterHarness(statusApartFromSpec).put(
@@ -46,10 +47,14 @@ test("a Service that gets another type loses the address of its load balancer, a
   expect(violated("NodePort", { conditions, loadBalancer: {} })).toBeNull();
   expect(violated("LoadBalancer", { conditions, loadBalancer: {} })).toBe(changed);
   expect(violated("NodePort", { loadBalancer: {} })).toBe(changed);
-  expect(violated("NodePort", { conditions, loadBalancer: { ingress: [{ ip: "192.0.2.1" }] } })).toBe(
-    "update of services default/web by kubectl has kept the address of its load balancer",
+});
+
+test("violated when a Service that gets another type keeps its address, whichever request wrote it", () => {
+  const status = { loadBalancer: { ingress: [{ ip: "192.0.2.1" }] } };
+  const run = new ClusterHarness(statusApartFromSpec).put(service("LoadBalancer", status));
+  expect(run.put(service("NodePort", status)).violated).toBe(
+    "service default/web is no longer a LoadBalancer, but has kept its address",
   );
-  expect(violated("NodePort", { conditions, loadBalancer: { ingress: [{ ip: "192.0.2.2" }] } })).toBe(changed);
 });
 
 const target = { resource: "deployments", namespace: "default", name: "web" };

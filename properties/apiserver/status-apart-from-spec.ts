@@ -1,6 +1,6 @@
 import type { RequestId } from "../../models/kernel/index.ts";
 import type { ApiRequest, PatchRequest, UpdateRequest } from "../../models/machinery/api.ts";
-import type { UnstructuredObject } from "../../models/machinery/kinds/index.ts";
+import type { KubeObject, UnstructuredObject } from "../../models/machinery/kinds/index.ts";
 import { valueAt } from "../../models/machinery/meta.ts";
 import { resourceNamed } from "../../models/machinery/resources.ts";
 import type { Revision } from "../../models/store/types.ts";
@@ -13,7 +13,7 @@ export const statusApartFromSpec: ClusterProperty = {
   id: "apiserver/status-apart-from-spec",
   kind: "always",
   summary:
-    "A write to the status subresource changes no spec, and a write to the object changes no status. A Service that stops being a LoadBalancer only loses its address.",
+    "A write to the status subresource changes no spec, and a write to the object changes no status. The exception is a Service that stops being a LoadBalancer: it must lose the address of its load balancer.",
   source:
     'kubernetes api-conventions, Spec and Status: "The PUT and POST verbs on objects MUST ignore the status values", and the status subresource ignores all else',
   monitor(context) {
@@ -29,6 +29,10 @@ export const statusApartFromSpec: ClusterProperty = {
         if (request.resource !== resource || keyOfRequest(request) !== key) continue;
         if (![...calls.unsettled()].some((other) => writesOtherPart(other.request, request))) versions.add(revision);
       }
+    });
+    calls.ledger.on("services", ({ key, before, after, revision }) => {
+      if (before !== null && after !== null && losesItsLoadBalancer(before, after) && hasAddress(after))
+        context.violate(`service ${key} is no longer a LoadBalancer, but has kept its address`, { revision });
     });
     calls.listen({
       called({ id, request }) {
@@ -53,12 +57,11 @@ export const statusApartFromSpec: ClusterProperty = {
         const field = fixedPartOf(request);
         const isCleared = field === "status" && losesItsLoadBalancer(before, after);
         const expected = isCleared ? { ...(before["status"] as Fields), loadBalancer: {} } : before[field];
-        if (same(expected, after[field])) return;
-        const target = `${request.subresource === "status" ? "the status of " : ""}${request.resource} ${key}`;
-        const error = same(before[field], after[field])
-          ? "kept the address of its load balancer"
-          : `changed its ${field}`;
-        context.violate(`${request.verb} of ${target} by ${from} has ${error}`, { revision: change!.revision });
+        if (!same(expected, after[field]))
+          context.violate(
+            `${request.verb} of ${request.subresource === "status" ? "the status of " : ""}${request.resource} ${key} by ${from} has changed its ${field}`,
+            { revision: change!.revision },
+          );
       },
     });
     return calls.with();
@@ -73,10 +76,14 @@ function fixedPartOf({ subresource }: UpdateRequest | PatchRequest): "spec" | "s
  * Whether a write changes the type of a Service away from LoadBalancer while it has an address. The API server then
  * empties `status.loadBalancer` (dropTypeDependentFields).
  */
-function losesItsLoadBalancer(before: UnstructuredObject, after: UnstructuredObject): boolean {
+function losesItsLoadBalancer(before: KubeObject, after: KubeObject): boolean {
   if (after.apiVersion !== "v1" || after.kind !== "Service") return false;
   if (valueAt(before, ".spec.type") !== "LoadBalancer" || valueAt(after, ".spec.type") === "LoadBalancer") return false;
-  return valueAt(before, ".status.loadBalancer.ingress") !== undefined;
+  return hasAddress(before);
+}
+
+function hasAddress(service: KubeObject): boolean {
+  return valueAt(service, ".status.loadBalancer.ingress") !== undefined;
 }
 
 /**
