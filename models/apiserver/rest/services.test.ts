@@ -1,5 +1,6 @@
 import { beforeEach, describe, expect, test } from "vitest";
 import { mapEntries, mapGet } from "../../kernel/index.ts";
+import type { Subresource } from "../../machinery/api.ts";
 import {
   createRequest,
   deleteCollectionRequest,
@@ -7,7 +8,7 @@ import {
   patchRequest,
   updateRequest,
 } from "../../machinery/client/requests.ts";
-import type { Service, ServiceSpec } from "../../machinery/kinds/index.ts";
+import type { Json, Service, ServiceSpec } from "../../machinery/kinds/index.ts";
 import { raftRules } from "../../raft/index.ts";
 import { type MemberState, storeMember } from "../../store/index.ts";
 import { testConfig } from "../../store/testing/cluster.ts";
@@ -143,7 +144,7 @@ describe("an update", () => {
   });
 
   const ADDRESS = { loadBalancer: { ingress: [{ ip: "192.0.2.1" }] } };
-  const patched = (patch, subresource = "") =>
+  const patched = (patch: Json, subresource: Subresource = "") =>
     world.object<Service>("a", patchRequest("services", "default", "x", patch, { subresource }));
 
   test("to another type clears the status of the load balancer", () => {
