@@ -35,6 +35,8 @@ export default defineConfig({
     ],
     sequence: { sequencer: LongestFirst },
     testTimeout: 60_000,
+    // Reports choose their replay commands by this variable, so every test starts as in a log.
+    env: { TERM: "dumb" },
     // The end-to-end tests remove some dozens of projects that have installed the package.
     teardownTimeout: 120_000,
     provide: { isCounting },

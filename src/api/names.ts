@@ -8,7 +8,10 @@ export function toKebabCase(name: string): string {
   return id.join("-");
 }
 
-/** Gives each property its id in a suite. If names such as `n > 0` and `n < 0` give one id, the later ones get a number. */
+/**
+ * Gives each property its id in a suite, and keeps the given id as its name. If names such as `n > 0` and `n < 0` give
+ * one id, the later ones get a number.
+ */
 export function withIdsIn<P extends { readonly id: string }>(suite: string, properties: readonly P[]): P[] {
   const wanted = properties.map(({ id }) => toKebabCase(id));
   const taken = new Set(wanted);
@@ -16,6 +19,6 @@ export function withIdsIn<P extends { readonly id: string }>(suite: string, prop
     let id = wanted[i]!;
     if (wanted.indexOf(id) < i) for (let n = 2; taken.has(id); n++) id = `${wanted[i]}-${n}`;
     taken.add(id);
-    return { ...property, id: `${suite}/${id}` };
+    return { name: property.id, ...property, id: `${suite}/${id}` };
   });
 }

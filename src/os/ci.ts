@@ -4,3 +4,11 @@ import process from "node:process";
 export function isInCi(): boolean {
   return !["", "0", "false"].includes(process.env["CI"] ?? "");
 }
+
+/**
+ * Whether the output goes to a person who has this machine's files at hand, and not to the log of a job. `TERM` is
+ * also set below a pager or a test runner, whose pipes hide the terminal.
+ */
+export function isReadAtTerminal(): boolean {
+  return !isInCi() && (process.stdout.isTTY === true || !["", "dumb"].includes(process.env["TERM"] ?? ""));
+}

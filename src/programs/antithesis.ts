@@ -88,6 +88,7 @@ function propertiesOf({ name, calls, matches }: Assertion): readonly Property<Pr
 function otherAssertions(isListed: Matcher, hasSources: boolean): Property<ProgramTypes> {
   return {
     id: "other assertions",
+    isImplicit: true,
     kind: "always",
     source: "assertions of Antithesis' SDK that are not found in the program's sources",
     monitor({ violate }) {

@@ -113,6 +113,7 @@ function stepsReturn<T extends MachineTypes>(
 ): Property<T> {
   return {
     id: "every step returns",
+    isImplicit: true,
     kind: "always",
     source: "a Node process handles nothing else until its current callback returns",
     monitor(context) {

@@ -15,6 +15,7 @@ export { GuardedMachine } from "./guard.ts";
 
 const noProcessThrows: Property<MachineTypes> = {
   id: "no process throws",
+  isImplicit: true,
   kind: "always",
   source: "an uncaught error ends a process",
   dependsOn: "state",
@@ -26,6 +27,7 @@ const noProcessThrows: Property<MachineTypes> = {
 
 const everyStepReturns: Property<MachineTypes> = {
   id: "every step returns",
+  isImplicit: true,
   kind: "always",
   source: "an endless loop blocks a process",
   dependsOn: "state",

@@ -13,6 +13,10 @@ import { countsOf, joinCounts, type ObligationCounts } from "./obligations.ts";
 export interface Property<T extends MachineTypes> {
   /** The id of the property, which is its path below `properties/`, such as `raft/election-safety`. */
   readonly id: string;
+  /** The name that reports show in place of the id. A simulation sets it to the words that its user has written. */
+  readonly name?: string;
+  /** Set if seatrial adds the property to every simulation of its kind. Reports list it after the user's own. */
+  readonly isImplicit?: boolean;
   readonly kind: "always" | "eventually" | "sometimes";
   /** The property in one sentence. The tables of `properties/README.md` show it. */
   readonly summary?: string;

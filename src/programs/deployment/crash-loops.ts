@@ -37,6 +37,7 @@ interface Restarts {
 export function noCrashLoop(isRestarted: (exitCode: number) => boolean): Property<ProgramTypes> {
   return {
     id: "no crash loop",
+    isImplicit: true,
     kind: "eventually",
     source: "a program that its supervisor restarts again and again does no work",
     monitor({ now }) {

@@ -15,6 +15,7 @@ const EXIT_MESSAGE_MAX = 500;
  */
 export const staysUp: Property<ProgramTypes> = {
   id: "no process ends by itself",
+  isImplicit: true,
   kind: "always",
   source: "an uncaught error or a panic ends a process",
   monitor({ violate }) {

@@ -206,6 +206,7 @@ export function findUnready(processes: readonly ProcessView<ProgramTypes>[]): st
 
 export const wellFormedMessages: Property<ProgramTypes> = {
   id: "messages are well-formed",
+  isImplicit: true,
   kind: "always",
   source: 'Maelstrom, doc/protocol.md: "nodes must not print anything that is not a message to STDOUT"',
   monitor({ violate }) {

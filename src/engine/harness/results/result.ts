@@ -54,6 +54,7 @@ export const ViolationSchema = Schema.Struct({
   replay: described(TextOrNull, "The command that replays the counterexample. It needs no file of the campaign."),
   page: optional(Schema.String, "The page about the failure, if `--html` asked for one."),
   story: optional(Texts, "The events that led to the violation, as `replay` prints them."),
+  checkedAt: optional(Schema.String, "The file and line of the property, as `FILE:LINE`."),
   code: optional(Schema.String, "The stable name of this way of violating the property, if it has one."),
   place: optional(Schema.String, "The line of the tested program that has panicked, or that made the faulted write."),
   ofOtherCauses: optional(Count, "How many of these runs have other explanations, for which there was no further row."),
@@ -93,6 +94,8 @@ const SUBJECT_FIELDS = {
     Schema.Array(
       Schema.Struct({
         id: Schema.String,
+        name: optional(Schema.String, "The name that the user has given it. Reports show it in place of the id."),
+        isImplicit: optional(Schema.Boolean, "Whether seatrial adds it to every simulation of this kind."),
         kind: Schema.Literals(["always", "eventually", "sometimes"]),
         source: Schema.String,
         required: optional(

@@ -61,8 +61,10 @@ export function suiteResultOf(
   const reachable = suite.properties.filter(({ kind, required }) => kind === "sometimes" || required === true);
   return {
     suite: suite.name,
-    properties: suite.properties.map(({ id, kind, source, required, blindSpot }) => ({
+    properties: suite.properties.map(({ id, name, isImplicit, kind, source, required, blindSpot }) => ({
       id,
+      ...(name !== undefined && { name }),
+      ...(isImplicit === true && { isImplicit }),
       kind,
       source,
       ...(required === true && { required }),
