@@ -1,6 +1,7 @@
 import { Command, Option } from "commander";
 import { REPORTERS } from "../engine/reporters/index.ts";
 import { VERSION } from "../runner/loader/project.ts";
+import { MUTATE_DEFAULTS } from "../runner/mutation/defaults.ts";
 import { addCheck, addEnvtest, addPlay, addSchedule, addServe } from "./cluster-commands.ts";
 import type { ExitStatus } from "./exit.ts";
 import { HELP } from "./help.ts";
@@ -31,8 +32,9 @@ import {
   workersOption,
 } from "./options.ts";
 import { addRealOptions } from "./real-options.ts";
+import { TypedCommand } from "./typed-command.ts";
 
-/** The handler of a command. It receives the command's arguments, followed by its options. */
+/** The handler of a command. It receives the command's arguments, followed by its options and its words as typed. */
 type Action = (...args: never[]) => Promise<ExitStatus>;
 
 /** A function that registers a command, and a function that loads its handler. */
@@ -90,7 +92,10 @@ export function createProgram(onExit: (status: ExitStatus) => void = () => {}): 
   for (const [heading, commands] of Object.entries(COMMANDS)) {
     root.commandsGroup(heading);
     for (const [add, load] of commands)
-      add(root).action(async (...args) => onExit(await (await load())(...(args.slice(0, -1) as never[]))));
+      add(root).action(async (...args) => {
+        const given = [...args.slice(0, -1), new TypedCommand(args.at(-1))];
+        onExit(await (await load())(...(given as never[])));
+      });
   }
   return root.helpCommand(true);
 }
@@ -411,9 +416,9 @@ function addMutate(root: Command): Command {
         .argParser(boundsOption)
         .conflicts("runs"),
     )
-    .option("--seconds <n>", "give up on a mutant after this many seconds", durationOption, 30)
+    .option("--seconds <n>", "give up on a mutant after this many seconds", durationOption, MUTATE_DEFAULTS.seconds)
     .option("--seed <n>", "seed of all runs, and of the sample", seedOption, 1)
-    .option("--profile <name>", "the number and size of the runs", "quick")
+    .option("--profile <name>", "the number and size of the runs", MUTATE_DEFAULTS.profile)
     .option("--min-score <percent>", "do not pass if the properties kill a smaller part of the mutants", percentOption)
     .addOption(
       new Option(
@@ -424,7 +429,7 @@ function addMutate(root: Command): Command {
     .option("--list", "only print the mutants")
     .option("--save", "with --mutant: only write the mutants to scenarios/bugs, as seeded bugs")
     .option("--no-shrink", "save counterexamples without shrinking them")
-    .addOption(runTimeoutOption().default(60, "60s"))
+    .addOption(runTimeoutOption().default(MUTATE_DEFAULTS.runTimeout, `${MUTATE_DEFAULTS.runTimeout}s`))
     .addOption(workersOption())
     .addOption(findingsOption())
     .addOption(reportsOption())
@@ -433,6 +438,7 @@ function addMutate(root: Command): Command {
       "where to write the report in Stryker's format (default: mutation/mutation.json in --reports)",
     )
     .addOption(suitesOption())
+    .option("--verbose", "print the outcome of each mutant, and list all that were not killed")
     .addHelpText("after", HELP.mutate);
 }
 

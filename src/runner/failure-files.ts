@@ -101,6 +101,11 @@ export function fileReplayCommand(file: string, suites: readonly string[], real?
   return `${commandName()} replay ${shellQuote(displayPath(file))}${suitesOptions(suites, real)}`;
 }
 
+/** Returns a command of seatrial that is ready to paste. */
+export function commandLine(...words: readonly string[]): string {
+  return [commandName(), ...words.map(shellQuote)].join(" ");
+}
+
 /** The options that a command needs to load the same modules and real components, with a space before each. */
 export function suitesOptions(modules: readonly string[], real?: RealComponents): string {
   const own = [...new Set(modules.map((module) => ` --suites ${shellQuote(projectPath(module))}`))].join("");

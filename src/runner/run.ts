@@ -7,7 +7,7 @@ import type { CampaignPlan } from "../engine/harness/campaign/campaign.ts";
 import { decodeVariant, type RealComponents } from "../engine/harness/edits/variant.ts";
 import type { Scenario } from "../engine/harness/suite/scenario.ts";
 import type { AnySuite } from "../engine/harness/suite/suite.ts";
-import { otherComponents, THE_CORPUS } from "../engine/harness/verdict/extent.ts";
+import { NAMED_SCENARIOS, otherComponents, THE_CORPUS } from "../engine/harness/verdict/extent.ts";
 import { pluralize } from "../engine/narration/numbers.ts";
 import { printable } from "../engine/narration/text.ts";
 import { findingsForWorkers, loadFindings } from "./bugs/known-findings.ts";
@@ -203,7 +203,7 @@ function withCorpus(
       plan,
       corpus,
       unreadable,
-      ...(profile.regressionsOnly && { scope: { leftOut: ["named scenarios"] } }),
+      ...(profile.regressionsOnly && { scope: { leftOut: [NAMED_SCENARIOS] } }),
     };
   const files = left.map(({ file }) => file).join(", ");
   const campaign = [suite.campaign, `These files did not run, because they need --real or --compare: ${files}`];

@@ -11,6 +11,7 @@ import { runScenario } from "../engine/harness/run/run.ts";
 import { simulationNames } from "../engine/harness/suite/registry.ts";
 import type { AnySuite, Profile } from "../engine/harness/suite/suite.ts";
 import { caveatsOf } from "../engine/harness/verdict/caveats.ts";
+import { describeVerdict } from "../engine/harness/verdict/statement.ts";
 import { printable } from "../engine/narration/text.ts";
 import { NO_COLORS, renderText } from "../engine/reporters/text.ts";
 import { saturates } from "../engine/searches/saturation.ts";
@@ -27,6 +28,7 @@ import { UsageError } from "./loader/usage-error.ts";
 import { warn } from "./loader/writing.ts";
 import { outsidePromiseJobs } from "./outside-promises.ts";
 import { Progress } from "./progress.ts";
+import { replayOption } from "./replay/file-command.ts";
 import type { RunOptions } from "./run.ts";
 import { inThisThread } from "./tasks/tasks.ts";
 import { planVerification, SEARCH_BYTES_MAX } from "./verify.ts";
@@ -242,9 +244,8 @@ function withoutExpectedFinding(entry: CorpusEntry): CorpusEntry {
  * verdict.
  */
 export function assertHolds({ summary }: Pick<AnySuite, "summary">, result: CampaignResult): void {
-  if (result.verdict !== "holds")
-    throw reportError(`${printable(summary)}\n${renderText(result, NO_COLORS, { stories: true })}`);
-  const extent = result.extent === undefined ? [] : [`HOLDS ${result.extent}`];
+  if (result.verdict !== "holds") throw reportError(renderText(result, NO_COLORS, replayOption()));
+  const extent = result.extent === undefined ? [] : [`HOLDS ${describeVerdict(result)}`];
   for (const caveat of [...caveatsOf(result, true), ...extent]) warn(printable(`${summary}: ${caveat}`));
   for (const { id, title } of result.suites.flatMap(({ knownFindings }) => knownFindings))
     warn(printable(`${summary}: known finding ${id}: ${title}`));

@@ -3,11 +3,13 @@ import { join } from "node:path";
 import process from "node:process";
 import { pathToFileURL } from "node:url";
 import { type MutationVerdict, mutationVerdictOf } from "../../engine/harness/results/mutation.ts";
-import { formatCount, pluralize } from "../../engine/narration/numbers.ts";
+import { pluralize } from "../../engine/narration/numbers.ts";
 import { printable } from "../../engine/narration/text.ts";
-import { renderComparisonText } from "../../engine/reporters/mutation/comparison.ts";
+import { renderMutationScreen } from "../../engine/reporters/mutation/screen.ts";
 import { renderStrykerReport } from "../../engine/reporters/mutation/stryker.ts";
-import { describeMutant, renderMutationText } from "../../engine/reporters/mutation/text.ts";
+import { describeMutant } from "../../engine/reporters/mutation/text.ts";
+import type { Commands } from "../../engine/reporters/screen/layout.ts";
+import { renderFindings } from "../../engine/reporters/text.ts";
 import { sumBy } from "../../engine/simulator/collections.ts";
 import { displayPath } from "../../os/files.ts";
 import { CampaignReports } from "../../runner/campaign/reports.ts";
@@ -21,11 +23,14 @@ import { testMutants } from "../../runner/mutation/mutate.ts";
 import { renderBugFile } from "../../runner/mutation/patches.ts";
 import { type MutateOptions, type MutationPlan, planMutation } from "../../runner/mutation/plan.ts";
 import { RETRIAL_RUNS } from "../../runner/mutation/retrial.ts";
+import { replayOption } from "../../runner/replay/file-command.ts";
 import { renderCampaignPage } from "../../runner/web/campaign/index.ts";
 import { announce } from "../announce.ts";
 import { EXIT, type ExitStatus, exitStatusOf } from "../exit.ts";
 import { withSession } from "../interrupt.ts";
+import { commandsAfterMutate } from "../next-commands.ts";
 import { colorsFor } from "../paint.ts";
+import type { TypedCommand } from "../typed-command.ts";
 
 const STATUS: Readonly<Record<MutationVerdict, ExitStatus>> = {
   passed: EXIT.holds,
@@ -41,7 +46,11 @@ const print = (...lines: readonly string[]) => void process.stdout.write(lines.m
  * Runs mutation testing: makes small changes to the code of the given suites' state machines, and prints the changes
  * (mutants) that no property noticed.
  */
-export async function mutateCommand(given: readonly string[], flags: MutateOptions): Promise<ExitStatus> {
+export async function mutateCommand(
+  given: readonly string[],
+  flags: MutateOptions,
+  typed: TypedCommand,
+): Promise<ExitStatus> {
   const options = flags.baseline !== undefined && flags.bounds === undefined ? { runs: RETRIAL_RUNS, ...flags } : flags;
   if (options.save === true && options.mutant === undefined)
     throw new UsageError("--save: name the mutants to save with --mutant");
@@ -51,16 +60,21 @@ export async function mutateCommand(given: readonly string[], flags: MutateOptio
   if ((options.list ?? options.save) !== true) announce("testing mutants of", given);
   const plan = await planMutation(given, options);
   if (options.save === true) return saveAsBugs(plan);
-  if (options.list !== true) return testAndReport(given, plan, options);
+  if (options.list !== true) return testAndReport(given, plan, options, commandsAfterMutate(typed, flags));
   print(...plan.mutants.map(describeMutant), ...plan.skipped.map(printable));
   return EXIT.holds;
 }
 
-function testAndReport(given: readonly string[], plan: MutationPlan, options: MutateOptions): Promise<ExitStatus> {
+function testAndReport(
+  given: readonly string[],
+  plan: MutationPlan,
+  options: MutateOptions,
+  commands: Commands,
+): Promise<ExitStatus> {
   const directory = join(options.reports, "mutation");
   const json = options.json ?? join(directory, "mutation.json");
   const page = join(directory, "campaign.html");
-  const reports = new CampaignReports({ reports: options.reports });
+  const reports = new CampaignReports({ reports: options.reports, verbose: options.verbose ?? false });
   const linkTo = (path: string) => pathToFileURL(path).href;
   const paint = colorsFor(process.stdout);
   return withSession(undefined, async (session) => {
@@ -68,45 +82,36 @@ function testAndReport(given: readonly string[], plan: MutationPlan, options: Mu
     output.prepare(directory);
     const campaigns = plan.plans.map(({ plan: { suite, runs } }) => `${pluralize(runs, "run")} of ${suite}`).join(", ");
     const mutants = plan.retrials?.flatMap((retrial) => retrial.mutants) ?? plan.mutants;
-    progress.say(`Plan: ${pluralize(mutants.length, "mutant")} against ${campaigns}, seed ${options.seed}`);
+    if (options.verbose === true)
+      progress.say(`Plan: ${pluralize(mutants.length, "mutant")} against ${campaigns}, seed ${options.seed}`);
     const baseline = await runBaseline(plan, options, session);
     const isViolated = exitStatusOf(baseline.result) === EXIT.violated && !baseline.result.interrupted;
     const holding = sumBy([...baseline.reach.values()], ({ runCount }) => runCount);
-    if (baseline.result.verdict !== "holds") {
-      print(reports.text(baseline.result, null, paint));
-      if (!isViolated || holding === 0) {
-        print(
-          paint.bad(
-            `No mutant was tested: ${isViolated ? "no run holds" : "the campaign has to be decided"} without them.`,
-          ),
-        );
-        return exitStatusOf(baseline.result);
-      }
+    if (baseline.result.verdict !== "holds" && (!isViolated || holding === 0)) {
+      const reason = isViolated ? "no run holds" : "the campaign has to be decided";
+      print(paint.bad(`No mutant was tested: ${reason} without them.`), "");
+      process.stdout.write(reports.text(baseline.result, null, paint, { commands }));
+      return exitStatusOf(baseline.result);
+    }
+    const text = { verbose: options.verbose, width: process.stdout.columns, commands, ...replayOption() };
+    if (isViolated) {
+      print(renderFindings(baseline.result, paint, text));
       progress.say(`Continuing with the ${pluralize(holding, "run")} in which all properties hold.`);
     }
     const result = await testMutants(given, plan, baseline, { ...session, options, directory });
     progress.clear();
-    print("", ...plan.skipped.map(printable), ...(plan.skipped.length > 0 ? [""] : []));
     const { comparison } = result;
-    process.stdout.write(
-      comparison ? renderComparisonText(result, comparison, paint) : renderMutationText(result, paint),
-    );
     const verdict = mutationVerdictOf(result);
     // Stryker's format cannot say that mutants are missing.
     const isWhole = verdict !== "interrupted" && comparison === undefined;
+    const html = renderCampaignPage(baseline.result, { mutation: result, sourceOf: readSource, linkTo });
     const written = [
-      output.write(page, renderCampaignPage(baseline.result, { mutation: result, sourceOf: readSource, linkTo })) &&
-        page,
+      output.write(page, html) && page,
       isWhole && output.write(json, renderStrykerReport(result, VERSION)) && json,
-    ].flatMap((file) => (file === false ? [] : printable(displayPath(file))));
-    if (written.length > 0) print(`Reports: ${written.join(", ")}`);
-    if (isViolated && verdict !== "interrupted") {
-      const used = `${formatCount(holding)} of ${pluralize(baseline.result.runs, "run")}`;
-      print(
-        paint.bad(`A property is violated without a mutant, as shown above. The mutants were tested in only ${used}.`),
-      );
-      return EXIT.violated;
-    }
+    ].flatMap((file) => (file === false ? [] : displayPath(file)));
+    const screen = { mutation: result, campaign: baseline.result, skipped: plan.skipped, written };
+    process.stdout.write(renderMutationScreen(screen, paint, text));
+    if (isViolated && verdict !== "interrupted") return EXIT.violated;
     return verdict === "passed" && !output.complete ? EXIT.fault : STATUS[verdict];
   });
 }

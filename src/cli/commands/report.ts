@@ -7,11 +7,12 @@ import type { FileFormat } from "../../engine/reporters/index.ts";
 import { NO_COLORS } from "../../engine/reporters/text.ts";
 import { CampaignReports, type ReportingOptions } from "../../runner/campaign/reports.ts";
 import { mergeResults, readResult } from "../../runner/campaign/results.ts";
-import { OutputFiles } from "../../runner/failure-files.ts";
+import { commandLine, OutputFiles } from "../../runner/failure-files.ts";
 import { unknownSuite } from "../../runner/loader/suites.ts";
 import { UsageError } from "../../runner/loader/usage-error.ts";
 import { EXIT, type ExitStatus, exitStatusOf } from "../exit.ts";
 import { colorsFor } from "../paint.ts";
+import type { TypedCommand } from "../typed-command.ts";
 
 export interface ReportCommandOptions extends ReportingOptions {
   readonly format: FileFormat | "text" | "html";
@@ -22,7 +23,11 @@ export interface ReportCommandOptions extends ReportingOptions {
 }
 
 /** Prints a result that `run` has written, or writes it to a file. Several files are parts of one campaign. */
-export async function reportCommand(files: readonly string[], options: ReportCommandOptions): Promise<ExitStatus> {
+export async function reportCommand(
+  files: readonly string[],
+  options: ReportCommandOptions,
+  typed?: TypedCommand,
+): Promise<ExitStatus> {
   const last = join(options.reports, "last-run.json");
   if (files.length === 0 && !existsSync(last))
     throw new UsageError(`${last}: there is no last run yet; start one with seatrial run`);
@@ -45,7 +50,9 @@ export async function reportCommand(files: readonly string[], options: ReportCom
     if (format !== "text") return reports.file(format, result);
     const shown = withSuites(result, options.suite);
     const details = options.verbose === true ? `${renderCoverage(shown)}\n` : "";
-    return details + reports.text(result, shown, out === undefined ? colorsFor(process.stdout) : NO_COLORS, page);
+    const paint = out === undefined ? colorsFor(process.stdout) : NO_COLORS;
+    const commands = { details: typed && commandLine("report", ...typed.without("out"), "--verbose") };
+    return details + reports.text(result, shown, paint, { page, commands });
   };
   if (out === undefined) process.stdout.write(render());
   else output.write(out, render());

@@ -6,6 +6,7 @@ import type { KubeObject } from "../../../models/machinery/kinds/index.ts";
 import { pluralize } from "../../engine/narration/numbers.ts";
 import { printable } from "../../engine/narration/text.ts";
 import { REPORTERS } from "../../engine/reporters/index.ts";
+import type { Commands } from "../../engine/reporters/screen/layout.ts";
 import { isInCi } from "../../os/ci.ts";
 import { RUNS_UNBOUNDED } from "../../runner/campaign/batches.ts";
 import { CampaignReports } from "../../runner/campaign/reports.ts";
@@ -19,19 +20,29 @@ import { CampaignWorkers } from "../../runner/workers/campaign-workers.ts";
 import { announce } from "../announce.ts";
 import { EXIT, type ExitStatus, exitStatusOf } from "../exit.ts";
 import { withSession } from "../interrupt.ts";
+import { commandsAfterRun } from "../next-commands.ts";
 import { colorsFor } from "../paint.ts";
+import type { TypedCommand } from "../typed-command.ts";
 
 /** Runs suites, and reports the result. */
-export async function runCommand(given: readonly string[], options: RunOptions): Promise<ExitStatus> {
+export async function runCommand(
+  given: readonly string[],
+  options: RunOptions,
+  typed?: TypedCommand,
+): Promise<ExitStatus> {
   const reports = prepareReports(options);
-  const { seed, how } = chooseSeed(options);
+  const { seed, how, isDrawn } = chooseSeed(options);
   const isNamed = given.length > 0 || (options.scenario ?? options.suites ?? options.real) !== undefined;
   const names = isNamed || !existsSync(DEFAULT_SIMULATION_FILE) ? given : [DEFAULT_SIMULATION_FILE];
   announce("running", options.scenario ?? (names.length === 0 && options.real === true ? ["real components"] : names));
   return CampaignWorkers.use(async (threads) => {
     const campaign = await planCampaign(names, seed, options, threads);
     await warnOfManifests(campaign.plans);
-    return runAndReport(campaign, options, reports, describePlans(campaign.plans, how), threads);
+    // If the command is killed, only this line has the seed.
+    if (isDrawn && options.verbose !== true && campaign.plans.some(({ plan }) => plan.runs > 0))
+      warn(`Seed ${seed} (${how})`);
+    const commands = typed && commandsAfterRun(typed, campaign, options);
+    return runAndReport(campaign, options, reports, { plan: describePlans(campaign.plans, how), commands }, threads);
   });
 }
 
@@ -48,12 +59,17 @@ export function prepareReports(options: RunOptions): CampaignReports {
   return reports;
 }
 
-/** @param heading says what the campaign is about to do */
+interface Wording {
+  /** Says what the campaign is about to do, for `--verbose`. */
+  readonly plan: string;
+  readonly commands: Commands | undefined;
+}
+
 export function runAndReport(
   campaign: PlannedCampaign,
   options: RunOptions,
   reports: CampaignReports,
-  heading: string,
+  { plan, commands }: Wording,
   threads: CampaignWorkers,
 ): Promise<ExitStatus> {
   return withSession(options.time, async (session) => {
@@ -62,21 +78,25 @@ export function runAndReport(
       session.output.write(join(options.reports, ".gitignore"), "*\n");
     session.output.prepare(join(options.reports, "failures"));
     const where = options.queue === undefined ? pluralize(campaign.workers, "worker") : "on other machines";
-    session.progress.say(`Plan: ${heading}, ${where}`);
+    if (options.verbose === true) session.progress.say(`Plan: ${plan}, ${where}`);
     const { result, page } = await runOnWorkers(campaign, options, reports, session, threads);
     const shown = hasCodeCoverage(result) || reports.hasGate ? result : null;
-    process.stdout.write(reports.text(result, shown, colorsFor(process.stdout), page));
+    process.stdout.write(reports.text(result, shown, colorsFor(process.stdout), { page, commands }));
     const status = exitStatusOf(result);
     return !session.output.complete && (status === EXIT.holds || status === EXIT.undecided) ? EXIT.fault : status;
   });
 }
 
-function chooseSeed({ seed, shard }: RunOptions): { readonly seed: number; readonly how: string } {
+function chooseSeed({ seed, shard }: RunOptions): {
+  readonly seed: number;
+  readonly how: string;
+  readonly isDrawn?: true;
+} {
   if (seed !== undefined) return { seed, how: "from --seed" };
   if (isInCi()) return { seed: 1, how: "the default where CI is set" };
   if ((shard?.of ?? 1) > 1) throw new UsageError("--shard needs --seed: all parts must use the same seed");
   const drawn = randomInt(2 ** 32);
-  return { seed: drawn, how: `random; repeat these runs with --seed ${drawn}` };
+  return { seed: drawn, how: `random; repeat these runs with --seed ${drawn}`, isDrawn: true };
 }
 
 /**

@@ -2,6 +2,7 @@ import { availableParallelism } from "node:os";
 import type { Bounds } from "../../engine/explorer/types.ts";
 import { pluralize } from "../../engine/narration/numbers.ts";
 import { formatSeconds } from "../../engine/reporters/format.ts";
+import type { Commands } from "../../engine/reporters/screen/layout.ts";
 import type { SuitePlan } from "../../runner/campaign/run-suites.ts";
 import { UsageError } from "../../runner/loader/usage-error.ts";
 import { planCampaign, type RunOptions } from "../../runner/run.ts";
@@ -9,6 +10,8 @@ import { planVerification, SEARCH_BYTES_MAX } from "../../runner/verify.ts";
 import { CampaignWorkers } from "../../runner/workers/campaign-workers.ts";
 import { announce } from "../announce.ts";
 import type { ExitStatus } from "../exit.ts";
+import { commandsAfterVerify } from "../next-commands.ts";
+import type { TypedCommand } from "../typed-command.ts";
 import { prepareReports, runAndReport } from "./run.ts";
 
 export interface VerifyOptions extends Omit<RunOptions, "profile" | "corpus"> {
@@ -20,11 +23,16 @@ export interface VerifyOptions extends Omit<RunOptions, "profile" | "corpus"> {
 const WIDENING_SECONDS = 30;
 
 /** Explores all states of simulations within bounds, and reports the result as `run` does. */
-export function verifyCommand(given: readonly string[], own: VerifyOptions): Promise<ExitStatus> {
-  return CampaignWorkers.use((threads) => verify(given, own, threads));
+export function verifyCommand(given: readonly string[], own: VerifyOptions, typed: TypedCommand): Promise<ExitStatus> {
+  return CampaignWorkers.use((threads) => verify(given, own, commandsAfterVerify(typed, own), threads));
 }
 
-async function verify(given: readonly string[], own: VerifyOptions, threads: CampaignWorkers): Promise<ExitStatus> {
+async function verify(
+  given: readonly string[],
+  own: VerifyOptions,
+  commands: Commands,
+  threads: CampaignWorkers,
+): Promise<ExitStatus> {
   const options = { ...own, profile: "quick", corpus: false, bail: true };
   if (given.length === 0 && own.suites === undefined)
     throw new UsageError("expected a file that calls simulate with a machine");
@@ -42,8 +50,8 @@ async function verify(given: readonly string[], own: VerifyOptions, threads: Cam
   const timed = plans.map((one) =>
     one.plan.verification!.given.length === 0 ? { ...one, secondsMax: own.time ?? WIDENING_SECONDS } : one,
   );
-  const heading = timed.length > 2 ? pluralize(timed.length, "suite") : timed.map(describePlan).join("; ");
-  return runAndReport({ ...campaign, plans: timed, workers }, options, reports, heading, threads);
+  const plan = timed.length > 2 ? pluralize(timed.length, "suite") : timed.map(describePlan).join("; ");
+  return runAndReport({ ...campaign, plans: timed, workers }, options, reports, { plan, commands }, threads);
 }
 
 function describePlan({ suite, plan, secondsMax }: SuitePlan): string {

@@ -7,3 +7,12 @@ interface NamedProperty {
 export function propertyNameIn({ properties }: { readonly properties: readonly NamedProperty[] }, id: string): string {
   return properties.find((property) => property.id === id)?.name ?? id;
 }
+
+/** Replaces the ids of a suite's named properties in a sentence by their names, in quotation marks. */
+export function withPropertyNames(suites: readonly { readonly properties: readonly NamedProperty[] }[], text: string) {
+  const names = new Map(suites.flatMap(({ properties }) => properties.map(({ id, name }) => [id, name])));
+  return text.replace(/[\p{L}\p{M}\p{N}_/-]+/gu, (word) => {
+    const name = names.get(word);
+    return name === undefined || name === word ? word : `"${name}"`;
+  });
+}

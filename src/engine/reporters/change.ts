@@ -2,6 +2,7 @@
 import type { ChangedFunction, ChangeResult } from "../harness/results/change.ts";
 import { formatCount, pluralize } from "../narration/numbers.ts";
 import { joinNames, truncate } from "../narration/text.ts";
+import { abridge } from "./format.ts";
 
 type SmallestStep = NonNullable<ChangeResult["smallest"]>;
 
@@ -22,6 +23,32 @@ export function describeChange(change: ChangeResult): string {
   const differed = differingRuns > 0 ? formatCount(differingRuns) : "none";
   const step = isHindered ? "a compared step" : "a step";
   return `Changed ${joinNames([...ofFunctions, ...ofValues])}. Of ${pluralize(runs, "run")}, ${reached}${differed} had ${step} that differs from the base.`;
+}
+
+/**
+ * Returns a heading and a few lines about the change, without any count of runs.
+ *
+ * @param base the name of the base revision
+ */
+export function summarizeEffect(change: ChangeResult, base: string): readonly string[] {
+  const { functions, values, differingRuns } = change;
+  if (functions.length + values.length === 0) return [describeChange(change), ...notesOnChange(change, false)];
+  const lines = orderedFunctions(change).map((one) => `${describePlace(one)} ${describeEffect(one)}.`);
+  const isHindered = Object.keys(change.obstacles).length > 0;
+  const unnoticed = `No ${isHindered ? "compared " : ""}step differs from the base.`;
+  return [
+    `Changed since ${base}:`,
+    ...abridge(lines, SUMMARY.functions, "function"),
+    ...notesOnChange(change, false),
+    ...(functions.length === 0 && differingRuns === 0 ? [unnoticed] : []),
+  ];
+}
+
+function describeEffect({ reached, compared, differed, outside }: ChangedFunction): string {
+  if (reached === 0) return outside > 0 ? "runs only outside the machines' steps" : "is not executed by any run";
+  if (compared === 0) return "is executed, but was not compared with the base";
+  if (differed > 0) return "behaves differently";
+  return `behaves as before${compared < reached ? " in the runs that were compared" : ""}`;
 }
 
 /** Says how a function has behaved, as in `reached in 12 runs, never differed`. */
@@ -53,9 +80,10 @@ export function notesOnChange(change: ChangeResult, isWhole: boolean): readonly 
   const { values, differingElsewhere, addedFiles, removedFiles } = change;
   const list = (label: string, names: readonly string[]) =>
     names.length === 0 ? [] : [`${label}: ${joinNames(names, isWhole ? names.length : SUMMARY.functions)}.`];
-  const elsewhere = `In ${pluralize(differingElsewhere, "run")}, a step differed that called no changed function.`;
+  const inRuns = (runs: number) => (runs === 0 ? "" : ` in ${isWhole ? pluralize(runs, "run") : "some runs"}`);
+  const elsewhere = `A step that called no changed function differed${inRuns(differingElsewhere)}.`;
   const obstacles = Object.entries(change.obstacles).map(
-    ([reason, runs]) => `Steps were not compared${runs === 0 ? "" : ` in ${pluralize(runs, "run")}`}: ${reason}.`,
+    ([reason, runs]) => `Steps were not compared${inRuns(runs)}: ${reason}.`,
   );
   const sentences = [
     [...list("Changed values", values.map(describePlace)), ...(differingElsewhere > 0 ? [elsewhere] : [])],
@@ -86,9 +114,4 @@ export function differenceLines({ differences }: SmallestStep, isWhole: boolean)
   return differences
     .slice(0, isWhole ? undefined : SUMMARY.differences)
     .map(({ subject, before, after }) => `${show(subject)}: ${show(before)} → ${show(after)}`);
-}
-
-function abridge(lines: readonly string[], most: number, noun: string): readonly string[] {
-  if (lines.length <= most + 1) return lines;
-  return [...lines.slice(0, most), `… and ${pluralize(lines.length - most, `more ${noun}`)}`];
 }

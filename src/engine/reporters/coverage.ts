@@ -4,7 +4,7 @@ import { formatCount } from "../narration/numbers.ts";
 import { printable, truncate } from "../narration/text.ts";
 import { compareText, groupBy } from "../simulator/collections.ts";
 import { isRuleHit, MESSAGES_COMPONENT, type RuleRow, ruleRowsOf, usedColumns } from "./coverage/rules.ts";
-import { codeShares, fraction, missedOf, percent } from "./coverage/share.ts";
+import { codeShares, fraction, missedOf, missedRanges, percent } from "./coverage/share.ts";
 import { allFiles, ruleShare } from "./coverage/totals.ts";
 import { formatTable, wrapText } from "./format.ts";
 import { situationsOf } from "./situations.ts";
@@ -84,18 +84,4 @@ function codeBlocks(files: readonly FileCoverage[]): readonly string[] {
     lines.covered === 0 ? "all" : truncate(missedRanges(file).join(" "), 40),
   ]);
   return [formatTable([["files with gaps", "lines", "branches", "lines that never ran"], ...rows])];
-}
-
-/**
- * Returns the ranges of lines that never ran, such as `12-15`. A range continues across lines that are not executable,
- * and ends only at a line that ran.
- */
-function missedRanges({ lines }: FileCoverage): readonly string[] {
-  const ranges: [first: number, last: number][] = [];
-  for (const [i, [line, hits]] of lines.entries()) {
-    if (hits > 0) continue;
-    if (lines[i - 1]?.[1] === 0) ranges.at(-1)![1] = line;
-    else ranges.push([line, line]);
-  }
-  return ranges.map(([first, last]) => (first === last ? String(first) : `${first}-${last}`));
 }

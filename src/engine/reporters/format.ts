@@ -53,6 +53,12 @@ export function wrapText(text: string, width: number, indentation: string): stri
   return [...lines, line].map((each) => indentation + each).join("\n");
 }
 
+/** Returns the first lines, and one that counts the others. */
+export function abridge(lines: readonly string[], most: number, noun: string, plural = `${noun}s`): readonly string[] {
+  if (lines.length <= most + 1) return lines;
+  return [...lines.slice(0, most), `… and ${pluralize(lines.length - most, `more ${noun}`, `more ${plural}`)}`];
+}
+
 /** Counts the attempts of each side search, as in `95 walks`. */
 export function describeSideSearches(results: Parameters<typeof sideSearchesOf>[0]): readonly string[] {
   return sideSearchesOf(results).map(({ attempts, noun }) => pluralize(attempts, noun));
@@ -69,10 +75,10 @@ export function describeViolated(violation: ViolationRow, suite?: SuiteResult): 
 }
 
 /** Groups undecided runs by their reason. `where` names the runs of a group, and `replay` repeats the first of them. */
-export function groupUndecided(unknown: SuiteResult["unknown"]) {
+export function groupUndecided(unknown: SuiteResult["unknown"], namesAttempts = false) {
   return [...groupBy(unknown, ({ reason }) => reason).values()].map((runs) => {
     const { reason, replay } = runs[0]!;
-    const first = describeRun(runs[0]!);
+    const first = describeRun(runs[0]!, namesAttempts);
     const where = runs.length === 1 ? first : `${first} and ${formatCount(runs.length - 1)} more`;
     return { where, count: runs.length, reason, replay };
   });

@@ -3,25 +3,27 @@ import type { CampaignResult, SuiteResult, ViolationRow } from "../harness/resul
 import { sentencesOf } from "../harness/results/violation-rows.ts";
 import { isConditionError, isContractError } from "../harness/run/condition-error.ts";
 import { caveatsOf, footnotesOf } from "../harness/verdict/caveats.ts";
-import { verdictSuffix } from "../harness/verdict/extent.ts";
 import { describeBase } from "../harness/verdict/preexisting.ts";
+import { describeVerdict, runCountOf } from "../harness/verdict/statement.ts";
 import { decideVerdict, remediesOf } from "../harness/verdict/verdict.ts";
 import { isVerification, statesOf } from "../harness/verdict/verification.ts";
 import { formatCount, pluralize } from "../narration/numbers.ts";
-import { printable, truncate } from "../narration/text.ts";
+import { propertyNameIn, withPropertyNames } from "../narration/property-names.ts";
+import { joinNames, printable, truncate } from "../narration/text.ts";
 import { describeChange, describeStep, differenceLines, summarizeChange } from "./change.ts";
 import { describeClients, sampleOf } from "./clients.ts";
 import {
+  abridge,
   describeShrinking,
-  describeSideSearches,
   describeViolated,
   formatSeconds,
   groupUndecided,
   SHRINKING_STOPPED,
-  shortNumber,
 } from "./format.ts";
 import { describeOccurrences, nameOfFinding } from "./known-findings.ts";
-import { missedSituationsOf, situationsOf } from "./situations.ts";
+import { summarizeProperties } from "./screen/properties.ts";
+import { describeBoundsOf } from "./screen/scope.ts";
+import { missedSituationsOf } from "./situations.ts";
 
 const MARKS = { holds: "✅ holds", violated: "❌ violated", unknown: "❓ undecided" } as const;
 
@@ -34,6 +36,9 @@ const TEXT_LENGTH_MAX = 1000;
 const STORY_LINES_MAX = 60;
 /** The maximum number of a suite's undecided runs, and of a campaign's errors, that are listed individually. */
 const EXAMPLES_MAX = 3;
+/** The maximum number of reasons above the table, and of folded remarks below it. */
+const REASONS_MAX = 6;
+const REMARKS_MAX = 20;
 
 export interface MarkdownOptions {
   /** A rendered section about coverage, to insert below the failures. */
@@ -57,21 +62,27 @@ export function renderMarkdown(given: CampaignResult, { coverage }: MarkdownOpti
   const add = (rank: number, lines: readonly string[]) => {
     if (lines.length > 0) sections.push({ rank, text: lines.join("\n") });
   };
-  add(RANK.verdict, [`## seatrial: ${MARKS[result.verdict]}${text(verdictSuffix(result))}`]);
-  for (const reason of result.reasons ?? []) add(RANK.failure, [`> ❓ ${text(reason)}`]);
-  for (const caveat of [...remediesOf(result), ...caveatsOf(result)]) add(RANK.failure, [`> ${text(caveat)}`]);
-  add(RANK.verdict, [describeSettings(result)]);
+  add(RANK.verdict, [`## seatrial: ${MARKS[result.verdict]} ${text(describeVerdict(result))}`]);
+  const reasons = (result.reasons ?? []).map((reason) => `❓ ${text(withPropertyNames(result.suites, reason))}`);
+  const notes = [...abridge(reasons, REASONS_MAX, "reason"), ...remediesOf(result).slice(0, REASONS_MAX).map(text)];
+  for (const note of [...notes, ...caveatsOf(result, true).map(text)]) add(RANK.failure, [`> ${note}`]);
   add(RANK.failure, suiteTable(result));
+  for (const suite of result.suites)
+    add(
+      RANK.failure,
+      describeScope(suite).map((line) => `- ${text(line)}`),
+    );
   for (const suite of result.suites) add(RANK.failure, clientsPart(suite));
+  const [first] = result.suites.flatMap(({ violations }) => violations);
   for (const suite of result.suites)
     for (const violation of suite.violations) {
       add(RANK.failure, violationPart(violation, suite));
-      add(RANK.story, storyPart(violation));
+      add(RANK.story, storyPart(violation, violation === first));
     }
   for (const suite of result.suites)
     for (const violation of suite.preexisting ?? []) {
       add(RANK.story, violationPart(violation, suite, true));
-      add(RANK.detail, storyPart(violation));
+      add(RANK.detail, storyPart(violation, false));
     }
   for (const suite of result.suites) {
     add(RANK.story, changePart(suite));
@@ -82,10 +93,8 @@ export function renderMarkdown(given: CampaignResult, { coverage }: MarkdownOpti
   add(RANK.detail, coverage === undefined ? [] : [coverage.trim()]);
   for (const suite of result.suites) add(RANK.detail, unreachedPart(suite));
   add(RANK.detail, findingsPart(result));
-  add(
-    RANK.detail,
-    footnotesOf(result).map((footnote) => `- Note: ${text(footnote)}`),
-  );
+  add(RANK.detail, remarksPart(result));
+  add(RANK.verdict, [describeSettings(result)]);
   return `${fitSections(sections).join("\n\n")}\n`;
 }
 
@@ -102,6 +111,18 @@ function fitSections(sections: readonly Section[]): readonly string[] {
   const omitted = sections.length - kept.size;
   const notice = `**${pluralize(omitted, "section")} did not fit here.** The log and the campaign page have everything.`;
   return omitted === 0 ? texts : [...texts, notice];
+}
+
+/** The bounds of a verification limit its verdict, so they are not folded. */
+function describeScope(suite: SuiteResult): readonly string[] {
+  return abridge(describeBoundsOf(suite), REASONS_MAX, "search", "searches").map((line) => `${suite.suite}: ${line}`);
+}
+
+function remarksPart(result: CampaignResult): string[] {
+  const remarks = [...caveatsOf(result), ...footnotesOf(result)];
+  if (remarks.length === 0) return [];
+  const items = abridge(remarks, REMARKS_MAX, "remark").map((remark) => `- ${text(remark)}`);
+  return detailsBlock(pluralize(remarks.length, "remark"), items);
 }
 
 function describeSettings(result: CampaignResult): string {
@@ -122,43 +143,12 @@ function describeSettings(result: CampaignResult): string {
 
 function suiteTable({ suites }: CampaignResult): string[] {
   if (suites.length === 0) return [];
-  if (isVerification({ suites }))
-    return [
-      "| suite | verdict | searches | states | violated | never reached |",
-      "|---|---|--:|--:|--:|--:|",
-      ...suites.map(searchesRow),
-    ];
-  return [
-    "| suite | verdict | runs | virtual time | events | events/s | violated | never reached | liveness not checked |",
-    "|---|---|--:|--:|--:|--:|--:|--:|--:|",
-    ...suites.map(suiteRow),
-  ];
-}
-
-function describeMissed(suite: SuiteResult): string {
-  return `${missedSituationsOf(suite).length} of ${situationsOf(suite).length}`;
-}
-
-function searchesRow(suite: SuiteResult): string {
-  const counts = [suite.runs, statesOf([suite]), suite.violations.length].map((count) => formatCount(count));
-  return `| ${[text(suite.suite), MARKS[suite.verdict], ...counts, describeMissed(suite)].join(" | ")} |`;
-}
-
-function suiteRow(suite: SuiteResult): string {
-  const runs = suite.corpus > 0 ? `${formatCount(suite.runs)} + ${suite.corpus}` : formatCount(suite.runs);
-  const beside = describeSideSearches([suite]).map(text);
-  const cells = [
-    text(suite.suite),
-    MARKS[suite.verdict],
-    [runs, ...beside].join(", and "),
-    formatSeconds(suite.virtualSeconds),
-    shortNumber(suite.events),
-    shortNumber(suite.eventsPerSecond),
-    String(suite.violations.length),
-    describeMissed(suite),
-    pluralize(suite.excused, "run"),
-  ];
-  return `| ${cells.join(" | ")} |`;
+  const isOfSearches = isVerification({ suites });
+  const rows = suites.map((suite) => {
+    const size = formatCount(isOfSearches ? statesOf([suite]) : runCountOf([suite]));
+    return `| ${[text(suite.suite), MARKS[suite.verdict], size, text(summarizeProperties(suite))].join(" | ")} |`;
+  });
+  return [`| suite | verdict | ${isOfSearches ? "states" : "runs"} | properties |`, "|---|---|--:|---|", ...rows];
 }
 
 function clientsPart(suite: SuiteResult): string[] {
@@ -183,12 +173,12 @@ function differingStepPart({ change }: SuiteResult): string[] {
 }
 
 function violationPart(violation: ViolationRow, suite: SuiteResult, isPreexisting = false): string[] {
-  const { property, explanation, replay, scenarioFile } = violation;
+  const { property, explanation, replay, scenarioFile, checkedAt } = violation;
   return [
-    `### ${isPreexisting ? "⚠️ Pre-existing:" : "❌"} ${code(property)}`,
+    `### ${isPreexisting ? "⚠️ Pre-existing:" : "❌"} ${code(propertyNameIn(suite, property))}${checkedAt === undefined ? "" : ` (${code(checkedAt)})`}`,
     "",
     `Violated ${text(describeViolated(violation, suite))}: ${text(explanation)}`,
-    ...sentencesOf(violation).flatMap((note) => ["", text(note)]),
+    ...abridge(sentencesOf(violation), REASONS_MAX, "note").flatMap((note) => ["", text(note)]),
     ...(violation.comparison === undefined
       ? []
       : ["", `${isPreexisting ? "" : "Counted as new. "}${text(violation.comparison)}`]),
@@ -199,12 +189,13 @@ function violationPart(violation: ViolationRow, suite: SuiteResult, isPreexistin
   ];
 }
 
-function storyPart({ story = [], property }: ViolationRow): string[] {
+function storyPart({ story = [] }: ViolationRow, isOpen: boolean): string[] {
   if (story.length === 0) return [];
   const earlier = story.length - STORY_LINES_MAX;
   const lines = story.slice(-STORY_LINES_MAX).map((line) => truncate(line, TEXT_LENGTH_MAX));
   const notice = earlier > 0 ? [`(the replay shows ${pluralize(earlier, "earlier line")})`] : [];
-  return detailsBlock(`What led to ${property}`, codeBlock([...notice, ...lines]));
+  const block = codeBlock([...notice, ...lines]);
+  return isOpen ? block : detailsBlock("What led to it", block);
 }
 
 function undecidedPart({ suite, unknown }: SuiteResult): string[] {
@@ -222,7 +213,7 @@ function errorPart(error: CampaignResult["faults"][number], result: CampaignResu
   const { suite, run, seed, message, replay } = error;
   const mistake = isContractError(error) ? "Breach of the machine contract" : "Error in a condition or a client";
   const kind = isConditionError(error) ? mistake : "Internal error";
-  const where = run === null ? "a corpus file" : `run ${run} (scenario seed ${seed})`;
+  const where = run === null ? "a saved scenario" : `run ${run} (scenario seed ${seed})`;
   return [
     `**${kind}** in ${text(suite)}${isVerification(result) ? "" : `, ${where}`}:`,
     ...codeBlock(truncate(message, 4 * TEXT_LENGTH_MAX).split("\n")),
@@ -235,7 +226,10 @@ function unreachedPart(result: SuiteResult): string[] {
   const missed = missedSituationsOf(result);
   if (missed.length === 0 || runs === 0) return [];
   return detailsBlock(`${suite}: never reached: ${pluralize(missed.length, "situation")}`, [
-    missed.map(code).join(", "),
+    joinNames(
+      missed.map((id) => code(propertyNameIn(result, id))),
+      REMARKS_MAX,
+    ),
   ]);
 }
 

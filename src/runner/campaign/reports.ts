@@ -10,14 +10,15 @@ import { renderCoverageSummary } from "../../engine/reporters/coverage/summary.t
 import { allFiles } from "../../engine/reporters/coverage/totals.ts";
 import { type FileFormat, REPORTERS } from "../../engine/reporters/index.ts";
 import * as markdown from "../../engine/reporters/markdown.ts";
+import { type TextOptions, WIDTH_MAX } from "../../engine/reporters/screen/layout.ts";
 import * as text from "../../engine/reporters/text.ts";
 import { describeFsError, displayPath } from "../../os/files.ts";
-import { commandName } from "../command-name.ts";
 import { writeCoverageFiles } from "../coverage/formats.ts";
 import { readSource } from "../coverage/sources.ts";
-import { type OutputFiles, shellQuote } from "../failure-files.ts";
+import { commandLine, type OutputFiles } from "../failure-files.ts";
 import { UsageError } from "../loader/usage-error.ts";
 import { isReplaceable, stalePathOf, writeAtomically } from "../loader/writing.ts";
+import { replayOption } from "../replay/file-command.ts";
 import { renderCampaignPage } from "../web/campaign/index.ts";
 import { hasCodeCoverage, readResult } from "./results.ts";
 
@@ -74,19 +75,26 @@ export class CampaignReports {
    *
    * @param shown the part of the result whose coverage is shown; null to show none
    */
-  text(result: CampaignResult, shown: CampaignResult | null, paint: text.Colors, page?: string): string {
-    const { reports } = this.#options;
+  text(
+    result: CampaignResult,
+    shown: CampaignResult | null,
+    paint: text.Colors,
+    { page, commands = {} }: Pick<TextOptions, "page" | "commands"> = {},
+  ): string {
+    const { reports, verbose } = this.#options;
     const width = process.stdout.columns || undefined;
-    const layout = { paint, width: Math.min(width ?? 100, 100), baseline: this.#baseline };
+    const layout = { paint, width: Math.min(width ?? WIDTH_MAX, WIDTH_MAX), baseline: this.#baseline };
     const coverage = shown === null ? undefined : renderCoverageSummary(shown, layout);
-    return text.renderText(result, paint, {
-      verbose: this.#options.verbose,
-      width,
-      coverage,
-      page,
-      command: commandName(),
-      detailsOptions: this.#isSaved ? (reports === "reports" ? "" : ` --reports ${shellQuote(reports)}`) : undefined,
-    });
+    const folder = reports === "reports" ? [] : ["--reports", reports];
+    const details = this.#isSaved ? commandLine("report", ...folder, "--verbose") : commands.details;
+    // A new baseline does not help against an unmet threshold.
+    const isBelow = coverageFailures(result, { thresholds: this.#thresholds }).length > 0;
+    const usable = {
+      ...commands,
+      details: verbose ? undefined : details,
+      record: isBelow ? undefined : commands.record,
+    };
+    return text.renderText(result, paint, { verbose, width, coverage, page, commands: usable, ...replayOption() });
   }
 
   file(format: FileFormat, result: CampaignResult): string {

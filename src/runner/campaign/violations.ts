@@ -5,7 +5,6 @@ import {
   REPORTED_CAUSES_MAX,
   type ViolationGroup,
 } from "../../engine/harness/campaign/campaign.ts";
-import { describeRun } from "../../engine/harness/campaign/search-rows.ts";
 import { realOf } from "../../engine/harness/edits/variant.ts";
 import type { ViolationRow } from "../../engine/harness/results/result.ts";
 import { causeKeyOfRow, joinRows, withOtherRuns } from "../../engine/harness/results/violation-rows.ts";
@@ -14,6 +13,7 @@ import type { RunResult, Violation } from "../../engine/harness/run/run.ts";
 import type { Scenario } from "../../engine/harness/suite/scenario.ts";
 import type { AnySuite } from "../../engine/harness/suite/suite.ts";
 import { pluralize } from "../../engine/narration/numbers.ts";
+import { propertyNameIn } from "../../engine/narration/property-names.ts";
 import { isInCi } from "../../os/ci.ts";
 import { displayPath } from "../../os/files.ts";
 import { TERMINATED, unlessAborted } from "../abort.ts";
@@ -107,7 +107,9 @@ export class ViolationCollector {
     if (before === undefined) {
       const { injectedFaults } = detailsOf(found.violation);
       const faults = injectedFaults === undefined ? "" : ` (injected: ${injectedFaults})`;
-      progress.say(`✗ ${property}, ${describeRun({ run, attempt: found.attempt })}: ${explanation}${faults}`);
+      const name = this.#loaded === null ? property : propertyNameIn(this.#loaded, property);
+      const reason = explanation === `does not hold: ${name}` ? "" : `: ${explanation}`;
+      progress.say(`Run ${run} violates "${name}"${reason}${faults}`);
       this.#announced.push({ run, violation: found.violation });
     } else output.remove(before.file);
     this.#early.set(cause, { property, run, file });

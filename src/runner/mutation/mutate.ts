@@ -5,8 +5,9 @@ import type { MutationResult, TestedMutant } from "../../engine/harness/results/
 import type { SuiteResult } from "../../engine/harness/results/result.ts";
 import { describeOutcome } from "../../engine/reporters/mutation/text.ts";
 import { findingsForWorkers } from "../bugs/known-findings.ts";
-import { projectPath, shellQuote, suitesOptions } from "../failure-files.ts";
+import { commandLine, projectPath, shellQuote, suitesOptions } from "../failure-files.ts";
 import type { Baseline } from "./baseline.ts";
+import { MUTATE_DEFAULTS } from "./defaults.ts";
 import type { PlannedMutant } from "./mutants.ts";
 import type { MutateOptions, MutationPlan } from "./plan.ts";
 import type { BaselineRun } from "./reach.ts";
@@ -45,7 +46,7 @@ export async function testMutants(
   const testOne = async (mutant: PlannedMutant, test: MutantTester): Promise<TestedMutant | null> => {
     const result = await test(mutant);
     done++;
-    if (result !== null && result.runsReaching > 0)
+    if (options.verbose === true && result !== null && result.runsReaching > 0)
       progress.say(`${done}/${planned} ${mutant.id}: ${describeOutcome(result)}`);
     return result;
   };
@@ -115,11 +116,13 @@ export function retryCommandOf(
   { suites = [], findings = [], seed, profile, runs, bounds = [], seconds, runTimeout }: MutateOptions,
 ) {
   return [
-    ["npx seatrial mutate", ...given.map(shellQuote)].join(" ") + suitesOptions(suites),
+    commandLine("mutate", ...given) + suitesOptions(suites),
     ...findings.map((path) => `--findings ${shellQuote(projectPath(path))}`),
-    `--seed ${seed} --profile ${shellQuote(profile)}`,
+    `--seed ${seed}`,
+    ...(profile === MUTATE_DEFAULTS.profile ? [] : [`--profile ${shellQuote(profile)}`]),
     ...(runs === undefined ? [] : [`--runs ${runs}`]),
     ...bounds.map((limits) => `--bounds ${Object.entries(limits).map((entry) => entry.join("="))}`),
-    `--seconds ${seconds} --run-timeout ${runTimeout}s`,
+    ...(seconds === MUTATE_DEFAULTS.seconds ? [] : [`--seconds ${seconds}`]),
+    ...(runTimeout === MUTATE_DEFAULTS.runTimeout ? [] : [`--run-timeout ${runTimeout}s`]),
   ].join(" ");
 }

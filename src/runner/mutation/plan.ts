@@ -39,6 +39,7 @@ export interface MutateOptions
   /** An earlier report, whose killed mutants are tried again. */
   readonly baseline?: string;
   readonly list?: boolean;
+  readonly verbose?: boolean;
   readonly save?: boolean;
   readonly json?: string;
 }

@@ -41,16 +41,17 @@ export function formatAddress({ search, index }: AttemptAddress): string {
   return `${search}/${index}`;
 }
 
-/** Names a run or one of its attempts: `run 9`, or `run 9 (walks/94)`. */
-export function describeRun({
-  run,
-  attempt,
-}: {
-  readonly run: number | null;
-  readonly attempt?: AttemptAddress | undefined;
-}): string {
-  if (run === null) return "a corpus file";
-  return attempt === undefined ? `run ${run}` : `run ${run} (${formatAddress(attempt)})`;
+/**
+ * Names a run: `run 9`. Its number is enough to replay any of its attempts.
+ *
+ * @param namesAttempt whether to add the address of an attempt, as in `run 9 (walks/94)`
+ */
+export function describeRun(
+  { run, attempt }: { readonly run: number | null; readonly attempt?: AttemptAddress | undefined },
+  namesAttempt = true,
+): string {
+  if (run === null) return "a saved scenario";
+  return attempt === undefined || !namesAttempt ? `run ${run}` : `run ${run} (${formatAddress(attempt)})`;
 }
 
 /** Adds up the rows with the same name. Their hashes are added too, so the order of batches and shards does not matter. */

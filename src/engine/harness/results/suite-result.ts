@@ -61,15 +61,7 @@ export function suiteResultOf(
   const reachable = suite.properties.filter(({ kind, required }) => kind === "sometimes" || required === true);
   return {
     suite: suite.name,
-    properties: suite.properties.map(({ id, name, isImplicit, kind, source, required, blindSpot }) => ({
-      id,
-      ...(name !== undefined && { name }),
-      ...(isImplicit === true && { isImplicit }),
-      kind,
-      source,
-      ...(required === true && { required }),
-      ...(blindSpot !== undefined && { blindSpot }),
-    })),
+    properties: suite.properties.map((property) => rowOfProperty(property, suite)),
     tested: testedBy(suite),
     verdict: "unknown",
     runs: tally.sums.runs,
@@ -114,8 +106,24 @@ export function suiteResultOf(
   };
 }
 
+function rowOfProperty(property: AnySuite["properties"][number], suite: AnySuite): SuiteResult["properties"][number] {
+  const { id, summary, isImplicit, kind, source, required, blindSpot } = property;
+  // Reports list the properties that have a name. Those of the built-in models all have a summary, and are only counted.
+  const isAdded = suite.basedOn !== undefined && suite.name !== suite.basedOn && summary === undefined;
+  const name = property.name ?? (isAdded ? id : undefined);
+  return {
+    id,
+    ...(name !== undefined && { name }),
+    ...(isImplicit === true && { isImplicit }),
+    kind,
+    source,
+    ...(required === true && { required }),
+    ...(blindSpot !== undefined && { blindSpot }),
+  };
+}
+
 /** A copy of a built-in suite has the user's code if it replaces the processes. */
-function testedBy(suite: AnySuite): NonNullable<SuiteResult["tested"]> {
+export function testedBy(suite: AnySuite): NonNullable<SuiteResult["tested"]> {
   if (realOf(suite) !== undefined) return "real";
   return suite.basedOn !== undefined && suite.notes?.system === suite.system ? "models" : "user";
 }

@@ -66,7 +66,7 @@ function describeOtherRun(
 ): string {
   if (run !== null && run === row.run) return `Before shrinking: ${explanation}`;
   return [
-    `Also in ${run === null ? "a corpus file" : `run ${run}`}`,
+    `Also in ${run === null ? "a saved scenario" : `run ${run}`}`,
     scenarioFile === undefined ? "" : ` (${scenarioFile})`,
     place === undefined ? "" : `, with a fault at ${place}`,
     injectedFaults === undefined ? "" : ` (injected: ${injectedFaults})`,

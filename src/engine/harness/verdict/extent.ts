@@ -1,4 +1,5 @@
-import { limitsOf } from "../../checkers/decide.ts";
+/** The field `extent` of a result, and the shares from which it is made. */
+import { limitsOf, type UnmetObligation } from "../../checkers/decide.ts";
 import { formatCount, pluralize } from "../../narration/numbers.ts";
 import { joinNames } from "../../narration/text.ts";
 import { sumBy } from "../../simulator/collections.ts";
@@ -6,7 +7,6 @@ import { boundOf } from "../campaign/fault-plan.ts";
 import { addSearchRows, isDirected, lacksMainSearch } from "../campaign/search-rows.ts";
 import type { CampaignResult, SuiteResult } from "../results/result.ts";
 import { decideSuite } from "./decisions.ts";
-import { preexistingSuffix } from "./preexisting.ts";
 import { isVerification } from "./verification.ts";
 
 /**
@@ -18,14 +18,18 @@ export function extentOf({ suites, shard, component }: Pick<CampaignResult, "sui
   const unmet = suites.flatMap((suite) => decideSuite(suite, { shard }).unmet);
   if (suites.length === 0 || !suites.every(({ searches }) => lacksMainSearch(searches)))
     return [...sizeOf(suites), ...describeSharedTime(suites), ...limitsOf(unmet)].join(", ");
-  // A campaign that is limited to a side search names that search, instead of everything that it has left out.
-  const implied = [THE_CORPUS, ...otherComponents(component)];
-  const others = unmet.filter(({ id, subject }) => id !== "search/attempted" && !implied.includes(subject));
+  const others = unmet.filter((one) => !isImpliedBySearch(one, component));
   return [...sizeOf(suites), `with only ${describeAttempts(suites, component)}`, ...limitsOf(others)].join(", ");
 }
 
-/** The names under which a result lists the parts that `--search` and `--component` leave out. */
+/** A campaign that is limited to a side search names that search, instead of everything that it has left out. */
+export function isImpliedBySearch({ id, subject }: UnmetObligation, component: string | undefined): boolean {
+  return id === "search/attempted" || [THE_CORPUS, ...otherComponents(component)].includes(subject);
+}
+
+/** The names under which a result lists the parts that `--search`, `--component` and the profile `start` leave out. */
 export const THE_CORPUS = "the corpus";
+export const NAMED_SCENARIOS = "named scenarios";
 
 export function otherComponents(component: string | undefined): readonly string[] {
   return component === undefined ? [] : [`components other than ${component}`];
@@ -41,7 +45,7 @@ function describeAttempts(suites: readonly SuiteResult[], component: string | un
 }
 
 /** If time limits a campaign, the attempts that are directed at a change take the place of others. */
-function describeSharedTime(suites: readonly SuiteResult[]): readonly string[] {
+export function describeSharedTime(suites: readonly SuiteResult[]): readonly string[] {
   const isShared = ({ plannedRuns, searches = [] }: SuiteResult) =>
     plannedRuns === null && searches.some(({ name, attempts }) => isDirected(name) && attempts > 0);
   return suites.some(isShared) ? ["with a part of the time spent on the change"] : [];
@@ -51,28 +55,34 @@ function sizeOf(suites: readonly SuiteResult[]): readonly string[] {
   const files = sumBy(suites, ({ corpus }) => corpus);
   if (suites.every(({ runs }) => runs === 0)) return [`for ${pluralize(files, "corpus file")}`];
   if (isVerification({ suites })) return ["within the bounds of its searches"];
+  const ofPlan = sharesOfPlan(suites);
+  const share = shareOfRuns(suites.filter(({ faultPoints }) => ofPlan.length === 0 || !faultPoints));
+  const shares = [...ofPlan, ...(share === null ? [] : describeShare(share.made, share.whole, `${share.basis} run`))];
+  return shares.length > 0 ? [`for ${joinNames(shares)}`] : [];
+}
+
+/** Says how many of the operators' fault points and workloads were tried, unless all were. */
+export function sharesOfPlan(suites: readonly SuiteResult[]): readonly string[] {
   const tried = (table: "faultPoints" | "workloads", noun: string, bound = "") => {
     const counts = suites.flatMap((suite) => Object.values(suite[table] ?? {}));
     return describeShare(counts.filter((count) => count > 0).length, counts.length, noun, bound);
   };
   const bound = suites.map(({ workloads = {} }) => boundOf(workloads)).find(Boolean);
-  const ofPlan = [...tried("faultPoints", "fault point", bound), ...tried("workloads", "workload")];
-  const shares = [...ofPlan, ...shareOfRuns(suites.filter(({ faultPoints }) => ofPlan.length === 0 || !faultPoints))];
-  return shares.length > 0 ? [`for ${joinNames(shares)}`] : [];
+  return [...tried("faultPoints", "fault point", bound), ...tried("workloads", "workload")];
 }
 
 function describeShare(part: number, whole: number, noun: string, bound = ""): readonly string[] {
   return part < whole ? [`${formatCount(part)} of ${bound}${pluralize(whole, noun)}`] : [];
 }
 
-function shareOfRuns(suites: readonly SuiteResult[]): readonly string[] {
+/** Compares the generated runs with the planned ones, or else with the default. Returns null if they fall short of neither. */
+export function shareOfRuns(suites: readonly SuiteResult[]) {
   const made = sumBy(suites, ({ runs }) => runs);
-  const wholeOf = (field: "plannedRuns" | "defaultRuns") =>
-    sumBy(suites, (suite) => Math.max(suite.runs, suite[field] ?? 0));
-  return [
-    ...describeShare(made, wholeOf("plannedRuns"), "planned run"),
-    ...describeShare(made, wholeOf("defaultRuns"), "default run"),
-  ].slice(0, 1);
+  for (const basis of ["planned", "default"] as const) {
+    const whole = sumBy(suites, (suite) => Math.max(suite.runs, suite[`${basis}Runs`] ?? 0));
+    if (made < whole) return { made, whole, basis };
+  }
+  return null;
 }
 
 const SUBJECTS = { models: "built-in models", real: "real components", user: "your code" } as const;
@@ -83,13 +93,4 @@ export function describeTested({ suites }: Pick<CampaignResult, "suites">): stri
   if (subjects.length === 0) return "";
   const only = subjects.every((subject) => subject === "models") ? "only " : "";
   return `tested ${only}${joinNames(subjects.map((subject) => SUBJECTS[subject]))}`;
-}
-
-/** Returns the words that follow the verdict: the extent and the subject of a pass, and any pre-existing violations. */
-export function verdictSuffix(result: Pick<CampaignResult, "suites" | "shard" | "component" | "verdict">): string {
-  const preexisting = preexistingSuffix(result.suites, result.verdict);
-  if (result.verdict !== "holds") return preexisting;
-  const extent = extentOf(result);
-  const tested = describeTested(result);
-  return `${extent && ` ${extent}`}${preexisting}${tested && `; ${tested}`}`;
 }

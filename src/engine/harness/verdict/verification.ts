@@ -160,18 +160,12 @@ function unjudgedOf({ searches }: Verification): ReadonlyMap<string, string> {
   return reasons;
 }
 
-/** Returns sentences that state what a verification covers, and what it assumes. */
-export function verificationCaveats({ searches, isWidening, scope }: Verification): readonly string[] {
+/** Returns the complete searches that reports list, and the number of further ones that no other search covers. */
+export function widestSearches({ searches, isWidening }: Verification) {
   const complete = searches.filter(({ end }) => end === "complete");
   const isCovered = (search: Search, i: number) =>
     complete.some((other, j) => j !== i && coversSearch(other, search) && (j < i || !coversSearch(search, other)));
   const widest = isWidening ? largestFirst(complete.filter((search, i) => !isCovered(search, i))) : complete;
-  // Widening stops many searches. Only those that more time will not complete deserve a line.
-  const isStuck = ({ end, reason, bounds }: Search) =>
-    end !== "unsupported" &&
-    (end === "memory" || reason !== undefined) &&
-    !complete.some((other) => covers(other, bounds));
-  const stopped = isWidening && complete.length > 0 ? largestFirst(searches.filter(isStuck)) : [];
   // Show the widest search with liveness, and the widest with and without a bound on deviations, even if others are larger.
   const notable = [
     widest.find(({ safetyOnly }) => !safetyOnly),
@@ -179,7 +173,20 @@ export function verificationCaveats({ searches, isWidening, scope }: Verificatio
     widest.find(({ bounds }) => bounds.deviations !== undefined),
   ];
   const shown = widest.filter((search, i) => !isWidening || i < COMPLETE_MAX || notable.includes(search));
-  const more = widest.length - shown.length;
+  return { shown, more: widest.length - shown.length };
+}
+
+/** Returns sentences that state what a verification covers, and what it assumes. */
+export function verificationCaveats(verification: Verification): readonly string[] {
+  const { searches, isWidening, scope } = verification;
+  const complete = searches.filter(({ end }) => end === "complete");
+  // Widening stops many searches. Only those that more time will not complete deserve a line.
+  const isStuck = ({ end, reason, bounds }: Search) =>
+    end !== "unsupported" &&
+    (end === "memory" || reason !== undefined) &&
+    !complete.some((other) => covers(other, bounds));
+  const stopped = isWidening && complete.length > 0 ? largestFirst(searches.filter(isStuck)) : [];
+  const { shown, more } = widestSearches(verification);
   return [
     ...shown.map(describeComplete),
     ...(more > 0 ? [`the result file has ${pluralize(more, "more complete search", "more complete searches")}`] : []),

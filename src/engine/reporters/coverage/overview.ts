@@ -1,5 +1,6 @@
 import type { CampaignResult } from "../../harness/results/result.ts";
 import { pluralize } from "../../narration/numbers.ts";
+import { propertyNameIn } from "../../narration/property-names.ts";
 import { joinNames, truncate } from "../../narration/text.ts";
 import { type CoverageGap, describeChanges, findSuite, gapsOf, isRequired } from "./gaps.ts";
 import { hitsOf, type Measure, missedOf } from "./share.ts";
@@ -50,7 +51,8 @@ export function coverageOverview(result: CampaignResult, baseline: CampaignResul
       unusedLines > 0
         ? { label: `Unused, ${pluralize(unusedLines, "line")} at 0 % in the total`, names: unusedNames(result) }
         : null,
-    comparison: baseline === undefined ? null : describeChanges(gaps),
+    // "0 new" would seem to contradict a comparison that fails for another reason than a gap.
+    comparison: baseline !== undefined && gaps.length > 0 ? describeChanges(gaps) : null,
     unmeasured: describeUnmeasured(result),
   };
 }
@@ -65,7 +67,9 @@ function listsOf(result: CampaignResult, gaps: readonly CoverageGap[]): readonly
   const missed = gaps.filter(({ kind, change }) => kind === "situation" && change !== "resolved");
   const unfailing = gaps.filter(({ kind, change }) => kind === "property" && change !== "resolved");
   const required = missed.filter(({ suite, name }) => isRequired(findSuite(result, suite)!, name));
-  const namesOf = (some: readonly CoverageGap[]): readonly string[] => [...new Set(some.map(({ name }) => name))];
+  const namesOf = (some: readonly CoverageGap[]): readonly string[] => [
+    ...new Set(some.map(({ suite, name }) => propertyNameIn(findSuite(result, suite)!, name))),
+  ];
   return [
     { label: "Properties that never failed", names: namesOf(unfailing) },
     { label: "Required situations never reached", names: namesOf(required) },

@@ -59,3 +59,17 @@ export function percent({ covered, total }: Share, decimals = 0): string {
 export function fraction({ covered, total }: Share): string {
   return `${formatCount(covered)}/${formatCount(total)}`;
 }
+
+/**
+ * Returns the ranges of lines that never ran, such as `12-15`. A range continues across lines that are not executable,
+ * and ends only at a line that ran.
+ */
+export function missedRanges({ lines }: FileCoverage): readonly string[] {
+  const ranges: [first: number, last: number][] = [];
+  for (const [i, [line, hits]] of lines.entries()) {
+    if (hits > 0) continue;
+    if (lines[i - 1]?.[1] === 0) ranges.at(-1)![1] = line;
+    else ranges.push([line, line]);
+  }
+  return ranges.map(([first, last]) => (first === last ? String(first) : `${first}-${last}`));
+}

@@ -3,8 +3,8 @@ import { printable, truncate } from "../../narration/text.ts";
 import { wrapText } from "../format.ts";
 import type { Colors } from "../text.ts";
 import { coverageOverview, describeOmitted, type NameList } from "./overview.ts";
-import { fraction, type Measure, missedOf, percent, type Share } from "./share.ts";
-import type { Totals } from "./totals.ts";
+import { fraction, type Measure, missedOf, missedRanges, percent, type Share } from "./share.ts";
+import { allFiles, type Totals } from "./totals.ts";
 
 export interface SummaryOptions {
   readonly paint: Colors;
@@ -13,6 +13,14 @@ export interface SummaryOptions {
   readonly baseline?: CampaignResult | undefined;
 }
 
+/** Explains the measures that other coverage tools lack. */
+const LEGENDS: Partial<Record<Measure, string>> = {
+  situations: "situations: the cases that some run should reach (sometimes properties)",
+  properties: "properties: your conditions that reject a corrupted state, and so can fail",
+  rules: "rules: the decisions that a model can take, such as granting a vote",
+};
+
+const SUITES_MAX = 12;
 const COMPONENTS_MAX = 10;
 /** The maximum number of output lines for the lists of gaps and the component rows together. */
 const GAP_LINES_MAX = 16;
@@ -26,6 +34,7 @@ export function renderCoverageSummary(result: CampaignResult, { paint, width, ba
   const layout = { paint, width };
   const listLines = lists.flatMap((list) => renderList(list, width, LIST_LINES_MAX));
   const shown = Math.min(COMPONENTS_MAX, GAP_LINES_MAX - listLines.length);
+  const largest = components.slice(0, shown);
   const rest = describeOmitted(overview, shown);
   const ofComponents = measures.filter((measure) => measure !== "situations" && measure !== "properties");
   const notes = [
@@ -34,10 +43,18 @@ export function renderCoverageSummary(result: CampaignResult, { paint, width, ba
     ...(unmeasured === null ? [] : [printable(unmeasured)]),
   ];
   const blocks = [
-    measures.length === 0 ? [] : renderTable("Coverage", [...suites, ...totals], measures, layout),
+    measures.length === 0
+      ? []
+      : [
+          ...renderTable("Coverage", [...suites.slice(0, SUITES_MAX), ...totals], measures, layout),
+          ...(suites.length > SUITES_MAX ? [`  The total includes ${suites.length - SUITES_MAX} more suites.`] : []),
+          ...measures
+            .flatMap((measure) => LEGENDS[measure] ?? [])
+            .map((text) => paint.faint(wrapText(text, width, "  "))),
+        ],
     listLines.map((line) => paint.doubtful(line)),
     [
-      ...renderTable("Largest gaps", components.slice(0, shown), ofComponents, layout),
+      ...withMissedLines(renderTable("Largest gaps", largest, ofComponents, layout), largest, result, width),
       ...(rest === null ? [] : [paint.faint(`  ${rest}`)]),
     ],
     [
@@ -82,6 +99,18 @@ function renderTable(
     );
     return truncate(name, nameWidth).padEnd(nameWidth) + cells.join("");
   });
+}
+
+/** Adds a column with the lines that never ran to a table of components, if some of them are single files. */
+function withMissedLines(table: readonly string[], rows: readonly Totals[], result: CampaignResult, width: number) {
+  const files = new Map(allFiles(result).map((file) => [file.path, file]));
+  const cells = [
+    "not executed",
+    ...rows.map(({ name }) => (files.has(name) ? missedRanges(files.get(name)!).join(", ") : "")),
+  ];
+  const room = width - (table[0]?.length ?? 0) - 3;
+  if (cells.slice(1).every((cell) => cell === "") || room < cells[0]!.length) return table;
+  return table.map((line, i) => `${line}   ${truncate(cells[i]!, room)}`.trimEnd());
 }
 
 function formatShare(share: Share, hasFraction: boolean): string {

@@ -11,8 +11,6 @@ import {
 import { formatCount, pluralize } from "../../narration/numbers.ts";
 import { joinNames, printable, truncate, truncateMiddle } from "../../narration/text.ts";
 import { fraction, percent } from "../coverage/share.ts";
-import { formatTable } from "../format.ts";
-import type { Colors } from "../text.ts";
 
 /** The label of each possible outcome of testing a mutant, in the order in which reports list the outcomes. */
 export const OUTCOME_LABELS: readonly (readonly [MutantOutcome["kind"], string])[] = [
@@ -39,22 +37,26 @@ export function describeChange(mutant: Mutant): string {
   return texts.map((text) => truncateMiddle(text, 120)).join(" → ");
 }
 
-/** The evidence for an outcome, in one line. */
-export function describeOutcome({ outcome, runsReaching, runsTried, lostSituations }: TestedMutant): string {
-  const reaching = `${pluralize(runsReaching, "run")} that ${runsReaching === 1 ? "reaches" : "reach"} it`;
-  const tried = runsTried < runsReaching ? `time was up after ${formatCount(runsTried)} of ${reaching}` : reaching;
+/**
+ * The evidence for an outcome, in one line.
+ *
+ * @param countsRuns whether to say how many runs reach the mutant
+ */
+export function describeOutcome(mutant: TestedMutant, countsRuns = true): string {
+  const { outcome, lostSituations } = mutant;
+  const tried = describeTried(mutant, countsRuns);
   switch (outcome.kind) {
     case "killed":
       return `violates ${outcome.property} in run ${outcome.run} of ${outcome.suite}`;
     case "changed": {
-      const hash = outcome.comparisonError === undefined ? "only the trace hash" : "the trace hash";
+      const hash = outcome.comparisonError === undefined ? "only the trace" : "the trace";
       const what = outcome.difference === null ? `${hash} differs` : `${outcome.difference.output} differ`;
       const lost = lostSituations.length > 0 ? `; no run reaches ${joinNames(lostSituations)} any more` : "";
-      return `${what} in run ${outcome.run} of ${outcome.suite} (${tried})${lost}${describeComparison(outcome.comparisonError)}`;
+      return `${what} in run ${outcome.run} of ${outcome.suite}${tried}${lost}${describeComparison(outcome.comparisonError)}`;
     }
     case "unchanged":
-      if (outcome.comparisonError === undefined) return `no difference (${tried})`;
-      return `the same trace hash (${tried})${describeComparison(outcome.comparisonError)}`;
+      if (outcome.comparisonError === undefined) return `no difference${tried}`;
+      return `the same trace${tried}${describeComparison(outcome.comparisonError)}`;
     case "unreached":
       return "no run reaches it";
     case "crashed":
@@ -63,6 +65,13 @@ export function describeOutcome({ outcome, runsReaching, runsTried, lostSituatio
       return `${outcome.kind === "crashed" ? "crashes" : "is not decided"} ${where} ${outcome.suite}: ${truncate(outcome.reason.split("\n")[0]!, 200)}`;
     }
   }
+}
+
+function describeTried({ runsReaching, runsTried }: TestedMutant, countsRuns: boolean): string {
+  const isCutOff = runsTried < runsReaching;
+  if (!countsRuns) return isCutOff ? " (time was up before all runs were tried)" : "";
+  const reaching = `${pluralize(runsReaching, "run")} that ${runsReaching === 1 ? "reaches" : "reach"} it`;
+  return ` (${isCutOff ? `time was up after ${formatCount(runsTried)} of ${reaching}` : reaching})`;
 }
 
 function describeComparison(error: string | undefined): string {
@@ -100,38 +109,4 @@ export function describeScore(result: MutationResult): string {
 /** Formats a mutant on one line: its id, its location and its change. */
 export function describeMutant(mutant: Mutant): string {
   return printable(`${mutant.id}  ${placeOf(mutant)}  ${describeChange(mutant)}`);
-}
-
-/** The maximum number of unreached mutants that the text report lists, because one unused function has dozens. */
-const UNREACHED_SHOWN_MAX = 20;
-
-/**
- * Renders the result of mutation testing for a terminal: the mutants that were not killed, with the survivors last, and
- * then the count of each outcome and the score.
- */
-export function renderMutationText(result: MutationResult, paint: Colors): string {
-  const { mutants, command } = result;
-  const lines: string[] = [];
-  for (const [kind, label] of OUTCOME_LABELS) {
-    const all = withOutcome(mutants, kind);
-    if (kind === "killed" || all.length === 0) continue;
-    const shown = kind === "unreached" ? all.slice(0, UNREACHED_SHOWN_MAX) : all;
-    lines.push(`${label}:`);
-    for (const mutant of shown) {
-      const details = kind === "unreached" ? [] : [describeOutcome(mutant), ...describeDifference(mutant)];
-      lines.push(`  ${describeMutant(mutant)}`, ...details.map((line) => paint.faint(`      ${printable(line)}`)));
-    }
-    lines.push(...(all.length > shown.length ? [`  and ${formatCount(all.length - shown.length)} more`] : []), "");
-  }
-  const counts = OUTCOME_LABELS.map(([kind, label]) => [label, String(withOutcome(mutants, kind).length)]);
-  const tone = mutationVerdictOf(result) === "passed" ? paint.good : paint.bad;
-  lines.push(formatTable([["Outcome", "mutants"], ...counts]), "", tone(describeScore(result)));
-  const killers = mutants.flatMap(({ outcome }) => (outcome.kind === "killed" ? outcome.property : []));
-  const idle = result.properties.filter((id) => !killers.includes(id));
-  if (idle.length > 0 && mutants.length > 1) lines.push(printable(`Killed no mutant: ${joinNames(idle)}.`));
-  const [replay] = mutants.flatMap(({ outcome }) => (outcome.kind === "killed" ? (outcome.replay ?? []) : []));
-  if (replay !== undefined) lines.push(`See a counterexample: ${printable(replay)}`);
-  const [survivor] = [...withOutcome(mutants, "changed"), ...withOutcome(mutants, "unchanged")];
-  if (survivor !== undefined) lines.push(`Try one mutant again: ${printable(command)} --mutant ${survivor.id}`);
-  return `${lines.join("\n")}\n`;
 }

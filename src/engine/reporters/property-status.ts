@@ -1,0 +1,30 @@
+import type { SuiteResult } from "../harness/results/result.ts";
+import { isLivenessUnchecked } from "../harness/verdict/counters.ts";
+import { whyUnverified } from "../harness/verdict/verification.ts";
+import { failuresByProperty } from "./coverage/gaps.ts";
+
+/** What a campaign has shown about one property. */
+export type PropertyStatus =
+  | "violated"
+  | "pre-existing violation"
+  | "undecided"
+  | "not checked"
+  | "never failing"
+  | "known finding"
+  | "holds";
+
+/** Returns the status of a property. A situation holds if a run has reached it. */
+export function statusOfProperty(property: SuiteResult["properties"][number], suite: SuiteResult): PropertyStatus {
+  const { id, kind, required } = property;
+  const isReached = (suite.reached[id] ?? 0) > 0;
+  if (kind === "sometimes") return isReached ? "holds" : "not checked";
+  if (suite.violations.some((violation) => violation.property === id)) return "violated";
+  if (suite.preexisting?.some((violation) => violation.property === id)) return "pre-existing violation";
+  if (whyUnverified(suite, property) !== null) return "undecided";
+  const isExempt = kind === "eventually" && isLivenessUnchecked(suite);
+  if (suite.runs + suite.corpus === 0 || isExempt || (required === true && !isReached)) return "not checked";
+  if (suite.knownFindings.some(({ properties }) => properties.includes(id))) return "known finding";
+  // A run ends at its first violation, so a suite that does not pass has not fully checked its other properties.
+  if (suite.verdict !== "holds") return "undecided";
+  return failuresByProperty(suite)[id] === 0 ? "never failing" : "holds";
+}

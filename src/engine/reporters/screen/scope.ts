@@ -1,0 +1,182 @@
+/** The lines that say what a campaign has tried, and what it has not. */
+import { BOUND_NAMES, type Search } from "../../explorer/types.ts";
+import type { CampaignResult, SuiteResult } from "../../harness/results/result.ts";
+import { describeBase } from "../../harness/verdict/preexisting.ts";
+import { subjectOf } from "../../harness/verdict/statement.ts";
+import { isVerification, widestSearches, worldCaveats } from "../../harness/verdict/verification.ts";
+import { pluralize } from "../../narration/numbers.ts";
+import { joinNames, printable, truncate } from "../../narration/text.ts";
+import { sumBy } from "../../simulator/collections.ts";
+import type { STAY_DOWN } from "../../simulator/failures.ts";
+import type { Fault } from "../../simulator/faults.ts";
+import { describeChange, describeStep, differenceLines, summarizeChange, summarizeEffect } from "../change.ts";
+import { describeClients } from "../clients.ts";
+import { describeFinding } from "../known-findings.ts";
+import { type Layout, stepLine } from "./layout.ts";
+
+/** The plain words for the kinds of fault, in the order in which a report lists them. */
+const FAULTS: Readonly<Record<Fault["kind"] | typeof STAY_DOWN, string>> = {
+  crash: "crashes",
+  crashByFile: "crashes",
+  kill: "crashes",
+  stayDown: "crashes",
+  terminate: "restarts",
+  rollingRestart: "restarts",
+  pause: "pauses",
+  slow: "pauses",
+  partition: "partitions",
+  partial: "partitions",
+  link: "lost or late messages",
+  storm: "lost or late messages",
+  clog: "lost or late messages",
+  refuse: "broken connections",
+  reset: "broken connections",
+  halfOpen: "broken connections",
+  slowDisk: "disk faults",
+  hungDisk: "disk faults",
+  fullDisk: "disk faults",
+  diskError: "disk faults",
+  corrupt: "disk faults",
+  clockRate: "clock skew",
+  clockJump: "clock skew",
+};
+
+const BOUNDS = {
+  requests: ["request", "requests"],
+  timers: ["timeout", "timeouts"],
+  crashes: ["crash", "crashes"],
+  duplicates: ["duplicate", "duplicates"],
+  messages: ["message in flight", "messages in flight"],
+  deviations: ["message out of order", "messages out of order"],
+} as const;
+
+const SEARCHES_MAX = 4;
+const FILES_MAX = 3;
+
+/** Names the tested system, and the seed that repeats its runs. */
+export function headingOf(result: CampaignResult, suites: readonly SuiteResult[], { paint, verbose }: Layout): string {
+  const { seed, profile, schedule } = result;
+  const subject = subjectOf(suites);
+  const name = suites.length === 1 ? truncate(suites[0]!.suite) : pluralize(suites.length, "suite");
+  const hasSeed = !isVerification(result) && (verbose || suites.some(({ runs }) => runs > 0));
+  const settings = [
+    ...(hasSeed && verbose ? [`profile ${profile}`] : []),
+    ...(hasSeed ? [`seed ${seed}`] : []),
+    ...(schedule === undefined ? [] : [`schedule ${schedule}`]),
+  ];
+  const rest = `${subject === null ? "" : ` (${subject})`}${settings.map((one) => `, ${one}`).join("")}`;
+  return printable(name) + paint.faint(printable(rest));
+}
+
+/** Names the kinds of fault that were injected. A suite's own kinds keep their names. */
+export function faultLines(suites: readonly SuiteResult[], layout: Layout): string[] {
+  // An exhaustive search does not count its faults.
+  const kinds = suites.flatMap(({ faults, verification }) => (verification ? [] : Object.keys(faults)));
+  const known = Object.entries(FAULTS).flatMap(([kind, words]) => (kinds.includes(kind) ? words : []));
+  const names = [...new Set([...known, ...kinds.filter((kind) => !Object.hasOwn(FAULTS, kind))])];
+  return names.length === 0 ? [] : [layout.paint.faint(layout.paragraph(`Injected: ${joinNames(names, 8)}.`))];
+}
+
+/** Returns the lines about one suite that a report has with one suite and with several. */
+export function suiteNotes(suite: SuiteResult, result: CampaignResult, layout: Layout): string[] {
+  const prefix = result.suites.length > 1 && !layout.verbose ? `${suite.suite}: ` : "";
+  const clients = describeClients(suite);
+  // The remarks of a verbose report have the bounds.
+  const bounds = layout.verbose ? [] : describeBoundsOf(suite);
+  return [
+    ...(clients.length === 0 ? [] : [layout.paragraph(prefix + clients.join(" "))]),
+    ...layout.list(bounds, SEARCHES_MAX, "line", (sentence) => [layout.paragraph(prefix + sentence)]),
+    ...changeLines(suite, result, prefix, layout),
+  ];
+}
+
+/** Returns sentences that say which states `verify` has explored. Returns none for `run`, and after a violation. */
+export function describeBoundsOf(suite: SuiteResult): readonly string[] {
+  const { verification, violations } = suite;
+  if (verification === undefined || violations.length > 0 || verification.hasErrors === true) return [];
+  return [
+    ...widestSearches(verification).shown.map(describeSearch),
+    ...worldCaveats(suite),
+    ...(verification.scope === undefined ? [] : [verification.scope]),
+  ].map((sentence) => `${sentence}.`);
+}
+
+function describeSearch({ bounds, states, safetyOnly }: Search): string {
+  const limits = BOUND_NAMES.flatMap((name) => {
+    const limit = bounds[name];
+    return typeof limit === "number" ? pluralize(limit, BOUNDS[name][0], BOUNDS[name][1]) : [];
+  });
+  const safety = safetyOnly ? ", for safety but not for liveness" : "";
+  return `Explored all ${pluralize(states, "state")} with at most ${joinNames(limits)}${safety}`;
+}
+
+function changeLines({ change }: SuiteResult, { base }: CampaignResult, prefix: string, layout: Layout): string[] {
+  if (change === undefined) return [];
+  const { verbose, paint } = layout;
+  const since = base === undefined ? "the base" : describeBase(base);
+  const [first, ...others] = verbose
+    ? [describeChange(change), ...summarizeChange(change, true)]
+    : summarizeEffect(change, since);
+  const lines = [layout.paragraph(prefix + first!), ...others.map((line) => layout.paragraph(line, "    "))];
+  const { smallest } = change;
+  if (smallest === undefined) return lines;
+  lines.push(layout.paragraph(describeStep(smallest), "    "));
+  lines.push(...differenceLines(smallest, verbose).map((line) => `      ${printable(line)}`));
+  const command = layout.pasteable(smallest.replay);
+  return command === null ? lines : [...lines, paint.faint(stepLine({ label: "See it", command }, "      "))];
+}
+
+/** Returns the lines about known findings, and about earlier failures that now hold. */
+export function knownLines(suites: readonly SuiteResult[], layout: Layout): string[] {
+  const files = suites.flatMap(({ mended }) => mended);
+  const names = joinNames(files, layout.verbose ? files.length : FILES_MAX);
+  const fixed = `Earlier failures that now hold: ${names}. Delete these files once the bugs are fixed.`;
+  const findings = suites.flatMap(({ knownFindings }) => knownFindings);
+  return [...(files.length === 0 ? [] : [layout.paragraph(fixed)]), ...findingLines(findings, layout)];
+}
+
+function findingLines(findings: SuiteResult["knownFindings"], layout: Layout): string[] {
+  if (layout.verbose)
+    return findings.flatMap((finding) => [
+      layout.paragraph(`Known finding ${describeFinding(finding)}.`),
+      ...(finding.replay === null ? [] : [stepLine({ label: "See it", command: finding.replay }, "    ")]),
+    ]);
+  const count = new Set(findings.map(({ id }) => id)).size;
+  if (count === 0) return [];
+  const title = count === 1 ? `: ${truncate(findings[0]!.title, 200)}` : "";
+  return [layout.paragraph(`Reproduced ${pluralize(count, "known bug")}, not counted as a violation${title}.`)];
+}
+
+/** Says what a pass does not show, beyond the limits that its verdict line and its list of properties name. */
+export function untestedLines({ suites, verdict }: CampaignResult, layout: Layout): string[] {
+  if (verdict !== "holds") return [];
+  const missed = sumBy(suites, ({ properties, reached, runs, verification }) =>
+    runs === 0 || verification !== undefined
+      ? 0
+      : properties.filter(({ id, kind, required }) => kind === "sometimes" && !required && !reached[id]).length,
+  );
+  const unexecuted = suites
+    .flatMap(({ change }) => change?.functions ?? [])
+    .filter((one) => one.reached + one.outside === 0);
+  const areModels = suites.length > 0 && suites.every(({ tested }) => tested === "models");
+  const parts = [
+    ...(unexecuted.length > 0
+      ? [`your change of ${joinNames([...new Set(unexecuted.map(({ name }) => name))], 3)}`]
+      : []),
+    ...(areModels ? ["the real software"] : []),
+    ...(missed > 0 ? [`${pluralize(missed, "rare situation")} that no run reached`] : []),
+  ];
+  return parts.length === 0 ? [] : [layout.paint.doubtful(layout.paragraph(`Not tested: ${parts.join("; ")}.`, ""))];
+}
+
+/** Says why a campaign has ended early, unless a violation or a reason already does. */
+export function stopLines(result: CampaignResult, layout: Layout): string[] {
+  const { shard, stoppedBy } = result;
+  const made = isVerification(result) ? "searches" : "runs";
+  return [
+    ...(stoppedBy === "interrupt" ? [`Interrupted: this result covers the ${made} made until then.`] : []),
+    ...(shard.of > 1 && !layout.verbose
+      ? [`This is part ${shard.index + 1} of ${shard.of}. Add up all parts with report --exit-code.`]
+      : []),
+  ];
+}

@@ -1,0 +1,117 @@
+/** The section of each violation: its property, its story, and the command that replays it. */
+import type { CampaignResult, SuiteResult, ViolationRow } from "../../harness/results/result.ts";
+import { sentencesOf } from "../../harness/results/violation-rows.ts";
+import { describeViolatedBounds } from "../../harness/verdict/verification.ts";
+import { pluralize } from "../../narration/numbers.ts";
+import { propertyNameIn, withPropertyNames } from "../../narration/property-names.ts";
+import { citedSourceOf } from "../../narration/sources.ts";
+import { printable, truncate } from "../../narration/text.ts";
+import { describeShrinking, describeViolated, formatSeconds, SHRINKING_STOPPED } from "../format.ts";
+import { type Layout, type NextStep, stepLine } from "./layout.ts";
+import { NAME_LENGTH_MAX } from "./properties.ts";
+
+/** The limits of a report that is not verbose. The result file has everything. */
+const VIOLATIONS_MAX = 20;
+const STORIES_MAX = 3;
+const SENTENCES_MAX = 4;
+const STORY_LINES_MAX = 40;
+const STORY_WIDTH_MAX = 120;
+
+interface Found {
+  readonly violation: ViolationRow;
+  readonly suite: SuiteResult;
+  readonly isPreexisting: boolean;
+}
+
+/** Returns the violations of all suites, the new ones first. */
+function violationsOf({ suites }: CampaignResult): readonly Found[] {
+  return [
+    ...suites.flatMap((suite) => suite.violations.map((violation) => ({ violation, suite, isPreexisting: false }))),
+    ...suites.flatMap((suite) =>
+      (suite.preexisting ?? []).map((violation) => ({ violation, suite, isPreexisting: true })),
+    ),
+  ];
+}
+
+/** Returns the step that replays the first new violation, or null if there is none or it has no command. */
+export function replayStep(result: CampaignResult, layout: Layout): NextStep | null {
+  const fresh = violationsOf(result).filter(({ isPreexisting }) => !isPreexisting);
+  const command = fresh[0] && replayOf(fresh[0].violation, layout);
+  return command ? { label: fresh.length === 1 ? "Replay" : "Replay the first", command } : null;
+}
+
+function replayOf(violation: ViolationRow, { options }: Layout): string | null {
+  return options.replayOfFile?.(violation) ?? violation.replay;
+}
+
+/**
+ * Returns one section for each violation.
+ *
+ * @param hasNextStep whether the report ends with {@link replayStep}, which a single violation then does not repeat
+ */
+export function violationSections(result: CampaignResult, layout: Layout, hasNextStep: boolean): string[] {
+  const all = violationsOf(result);
+  const isOnly = hasNextStep && all.filter(({ isPreexisting }) => !isPreexisting).length === 1;
+  return layout.list(all, VIOLATIONS_MAX, "violation", (found, i) => {
+    const hasStory = layout.verbose || (i < STORIES_MAX && !found.isPreexisting);
+    const lines = [
+      heading(found, result.suites.length > 1, layout),
+      ...explanationLines(found, layout),
+      ...(hasStory ? storyLines(found.violation, layout) : []),
+      ...fileLines(found.violation, layout, !isOnly || i > 0),
+    ];
+    return [lines.join("\n")];
+  });
+}
+
+function heading({ violation, suite, isPreexisting }: Found, namesSuite: boolean, { paint, verbose }: Layout): string {
+  const { property, checkedAt, run } = violation;
+  const name = propertyNameIn(suite, property);
+  const title = `${namesSuite && name !== property ? `${suite.suite}: ` : ""}${truncate(name, NAME_LENGTH_MAX)}`;
+  const inRun = run === null ? "in a saved scenario" : `in run ${run}`;
+  const where = verbose ? describeViolated(violation, suite) : (describeViolatedBounds(suite, run) ?? inRun);
+  const mark = isPreexisting ? paint.doubtful("! pre-existing:") : paint.bad("✗");
+  const place = checkedAt === undefined ? "" : ` (${checkedAt})`;
+  return `  ${mark} ${printable(title)}${paint.faint(printable(`${place}, violated ${where}`))}`;
+}
+
+function explanationLines({ violation, suite, isPreexisting }: Found, layout: Layout): string[] {
+  const { property, explanation, comparison, shrinkExecutions, shrinkSeconds, shrinkStoppedBy } = violation;
+  const sentences = sentencesOf(violation).map((text) => withPropertyNames([suite], text));
+  const repeatsName = explanation === `does not hold: ${propertyNameIn(suite, property)}`;
+  const texts = [
+    ...(repeatsName && !layout.verbose ? [] : [explanation]),
+    ...(layout.verbose ? sentences : sentences.slice(0, SENTENCES_MAX)),
+    ...(comparison === undefined ? [] : [`${isPreexisting ? "" : "Counted as new. "}${comparison}`]),
+  ];
+  if (layout.verbose) {
+    const source = citedSourceOf(suite.properties.find(({ id }) => id === property));
+    if (propertyNameIn(suite, property) !== property) texts.push(`Id: ${property}`);
+    if (source !== undefined && !violation.isAbridged) texts.push(`Source: ${source}`);
+    const cost = `${formatSeconds(shrinkSeconds)} (${pluralize(shrinkExecutions, "execution")})`;
+    if (shrinkExecutions > 0) texts.push(`${describeShrinking(violation)}, in ${cost}.`);
+  }
+  if (shrinkStoppedBy !== undefined) texts.push(SHRINKING_STOPPED[shrinkStoppedBy]);
+  return texts.map((text) => layout.paragraph(text, "    "));
+}
+
+function storyLines({ story = [] }: ViolationRow, { verbose }: Layout): string[] {
+  if (story.length === 0) return [];
+  const lines = story.map((line) => (line === "" ? "" : `  ${printable(line)}`));
+  // The results of earlier releases have longer stories.
+  const shown = verbose ? lines : lines.slice(-STORY_LINES_MAX).map((line) => truncate(line, STORY_WIDTH_MAX));
+  return ["", ...shown];
+}
+
+/** Never wrap these paths and commands, so that the user can copy them. */
+function fileLines(violation: ViolationRow, layout: Layout, hasReplay: boolean): string[] {
+  const { scenarioFile, page, replay } = violation;
+  const command = replayOf(violation, layout);
+  const isPortable = command === replay;
+  return [
+    ...(scenarioFile !== null && isPortable ? [`    Saved as: ${printable(scenarioFile)}`] : []),
+    ...(page === undefined ? [] : [`    Open in a browser: ${printable(page)}`]),
+    ...(layout.verbose && !isPortable && replay !== null ? [`    Replay without the file: ${printable(replay)}`] : []),
+    ...(hasReplay && command !== null ? [stepLine({ label: "Replay", command }, "    ")] : []),
+  ];
+}
