@@ -28,7 +28,7 @@ export interface Finished {
 }
 
 /** These lines appear only on a slow machine. */
-const HEARTBEAT_LINES = /^\[\d+ s\] .*\n/gm;
+export const HEARTBEAT_LINES = /^\[\d+ s\] .*\n/gm;
 
 /** Runs seatrial as a child process in the directory of the fixtures. */
 export function seatrial(

@@ -5,7 +5,7 @@ import { expect, test } from "vitest";
 import { PROJECT_ROOT } from "../../src/runner/loader/project.ts";
 import { copyCheckout, InstalledProject } from "../package.ts";
 import { deadPackageLinks } from "./links.ts";
-import { listPaths, type Page, readPages, tableBelow } from "./markdown.ts";
+import { listPaths, type Page, readPages, rewriteBlock, tableBelow } from "./markdown.ts";
 import { runBlocks, type Workspace } from "./run-page.ts";
 import { commandsOf, fileNameOf, type ShellCommand } from "./shell-blocks.ts";
 import { isTutorial, needsGo, startTutorial } from "./tutorials.ts";
@@ -58,7 +58,8 @@ test.for(pages.filter(({ blocks }) => blocks.flatMap(commandsOf).some(isRun)))(
   async (page, { expect, signal, skip }) => {
     if (isTutorial(page) && needsGo(page) && process.env["SEATRIAL_UPSTREAM"] !== "1")
       skip("SEATRIAL_UPSTREAM=1 runs it: its build takes minutes");
-    await runBlocks(page.blocks, await start(page), { expect, signal });
+    const requote = process.env["UPDATE"] === "1" ? rewriteBlock.bind(null, PROJECT_ROOT, page) : undefined;
+    await runBlocks(page.blocks, await start(page), { expect, signal }, requote);
   },
 );
 

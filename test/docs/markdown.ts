@@ -1,10 +1,12 @@
 /** Reads and writes as much of Markdown as the tests of the documentation need. */
-import { readdirSync, readFileSync } from "node:fs";
+import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
 /** A fenced code block. */
 export interface CodeBlock {
   readonly language: string;
+  /** The word after the language, which readers do not see. It names the golden file that the block quotes. */
+  readonly label?: string;
   readonly text: string;
 }
 
@@ -17,7 +19,7 @@ export interface Page {
   readonly blocks: readonly CodeBlock[];
 }
 
-const FENCE = /^ *```(\S*).*\n([\s\S]*?)^ *```$/gm;
+const FENCE = /^ *```(\S*) *(\S*).*\n([\s\S]*?)^ *```$/gm;
 const CODE_SPAN = /(`+)(.+?)\1(?!`)/g;
 const NOT_SOURCE = /(^|\/)(node_modules|\.git)$|^dist$|^reports\/(?!README\.md$)/;
 
@@ -38,8 +40,20 @@ export function readPages(root: string, paths: readonly string[] = listPaths(roo
 }
 
 export function parsePage(path: string, text: string): Page {
-  const blocks = [...text.matchAll(FENCE)].map(([, language, body]) => ({ language: language!, text: body! }));
+  const blocks = [...text.matchAll(FENCE)].map(([, language, label, body]) => ({
+    language: language!,
+    ...(label && { label }),
+    text: body!,
+  }));
   return { path, prose: text.replace(FENCE, ""), blocks };
+}
+
+/** Gives a block of a page another text, in the page's file. */
+export function rewriteBlock(root: string, { path }: Page, block: CodeBlock, text: string): void {
+  const file = join(root, path);
+  const replace = (whole: string, _language: string, label: string, body: string) =>
+    body === block.text && label === (block.label ?? "") ? whole.replace(`\n${body}`, () => `\n${text}`) : whole;
+  writeFileSync(file, readFileSync(file, "utf8").replace(FENCE, replace));
 }
 
 /** The contents of all inline code spans. */

@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
-import { applyDiff, commandsOf, missingOutput } from "./shell-blocks.ts";
+import { missingOutput, updateQuote } from "./quotes.ts";
+import { applyDiff, commandsOf } from "./shell-blocks.ts";
 
 test("a console block has commands with their status and output", () => {
   const text = "$ cat > a <<EOF\n$ b\nEOF\n$ c && d    # exit status 3\nresult\n";
@@ -18,6 +19,13 @@ test("a command counts even if its block has no language", () => {
 test("shown output must appear in order", () => {
   expect(missingOutput("a  b …\nd", "a\nb c d")).toBeUndefined();
   expect(missingOutput("d\na", "a b c d")).toBe("a");
+});
+
+test("an update keeps the lines that fit, replaces a changed one, and leaves one without a successor to fail", () => {
+  const output = "3 runs in 0.4 s\nfirst line\nVerdict: HOLDS in all 3 runs\n";
+  expect(updateQuote("first …\nVerdict: HOLDS for 3 runs\n", output)).toBe("first …\nVerdict: HOLDS in all 3 runs\n");
+  expect(updateQuote("2 runs in … s\n", output)).toBe("3 runs in …\n");
+  expect(updateQuote("something else\nfirst line", output)).toBe("something else\nfirst line");
 });
 
 test("a diff changes the one place that it fits", () => {

@@ -43,14 +43,3 @@ export function applyDiff({ text }: CodeBlock, source: string): string {
   if (parts.length !== 2) throw new Error(`the diff "${header}" fits ${parts.length - 1} places of its file`);
   return parts.join(`${without("-")}\n`);
 }
-
-/** The first part of `shown` that does not follow the earlier parts in `output`, ignoring white space. */
-export function missingOutput(shown: string, output: string): string | undefined {
-  const compact = (text: string) => text.replace(/\s+/g, "");
-  let rest = compact(output);
-  return shown.split(/…|\n/).find((part) => {
-    const at = rest.indexOf(compact(part));
-    rest = rest.slice(at + compact(part).length);
-    return at < 0;
-  });
-}

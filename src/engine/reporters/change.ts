@@ -111,7 +111,6 @@ export function describeStep({ action, atMs }: SmallestStep): string {
 /** Returns a line for each difference of a step: its value at the base, and with the change. */
 export function differenceLines({ differences }: SmallestStep, isWhole: boolean): readonly string[] {
   const show = (text: string) => (isWhole ? text : truncate(text, SUMMARY.valueLength));
-  return differences
-    .slice(0, isWhole ? undefined : SUMMARY.differences)
-    .map(({ subject, before, after }) => `${show(subject)}: ${show(before)} → ${show(after)}`);
+  const lines = differences.map(({ subject, before, after }) => `${show(subject)}: ${show(before)} → ${show(after)}`);
+  return isWhole ? lines : [...new Set(lines)].slice(0, SUMMARY.differences);
 }

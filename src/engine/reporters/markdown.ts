@@ -65,7 +65,8 @@ export function renderMarkdown(given: CampaignResult, { coverage }: MarkdownOpti
   add(RANK.verdict, [`## seatrial: ${MARKS[result.verdict]} ${text(describeVerdict(result))}`]);
   const reasons = (result.reasons ?? []).map((reason) => `❓ ${text(withPropertyNames(result.suites, reason))}`);
   const notes = [...abridge(reasons, REASONS_MAX, "reason"), ...remediesOf(result).slice(0, REASONS_MAX).map(text)];
-  for (const note of [...notes, ...caveatsOf(result, true).map(text)]) add(RANK.failure, [`> ${note}`]);
+  const caveats = result.verdict === "violated" ? [] : caveatsOf(result, true).map(text);
+  for (const note of [...notes, ...caveats]) add(RANK.failure, [`> ${note}`]);
   add(RANK.failure, suiteTable(result));
   for (const suite of result.suites)
     add(

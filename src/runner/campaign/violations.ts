@@ -96,7 +96,7 @@ export class ViolationCollector {
    * far.
    */
   saveEarly(found: FoundRun, run: number): void {
-    const { output, progress, modules } = this.#context;
+    const { output, progress, modules, bail } = this.#context;
     const { property, explanation } = found.violation;
     const cause = causeKeyOf(found.violation);
     const before = this.#early.get(cause);
@@ -109,7 +109,8 @@ export class ViolationCollector {
       const faults = injectedFaults === undefined ? "" : ` (injected: ${injectedFaults})`;
       const name = this.#loaded === null ? property : propertyNameIn(this.#loaded, property);
       const reason = explanation === `does not hold: ${name}` ? "" : `: ${explanation}`;
-      progress.say(`Run ${run} violates "${name}"${reason}${faults}`);
+      // A campaign that stops at its first violation is about to print it in full.
+      if (!bail) progress.say(`Found a violation of "${name}"${reason}${faults}`);
       this.#announced.push({ run, violation: found.violation });
     } else output.remove(before.file);
     this.#early.set(cause, { property, run, file });

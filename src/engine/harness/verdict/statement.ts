@@ -59,7 +59,7 @@ export function describeVerdict(result: Campaign): string {
   const limits = verdict === "holds" ? limitsOfPass(result).map((limit) => `, ${limit}`) : [];
   if (isVerification(result)) {
     const bounds = verdict === "holds" ? " within the stated bounds" : "";
-    return `for ${subject ?? "the system"}${bounds}${limits.join("")}`;
+    return `${verdict === "violated" ? "in" : "for"} ${subject ?? "the system"}${bounds}${limits.join("")}`;
   }
   const count = runCountOf(suites);
   const runs = `${pluralize(count, "run")}${subject === null ? "" : ` of ${subject}`}`;
@@ -74,10 +74,11 @@ function describeSize({ suites, shard }: Campaign): string {
   if (suites.every(({ runs }) => runs === 0)) return " (only saved scenarios)";
   const ofPlan = sharesOfPlan(suites);
   const share = shareOfRuns(suites.filter(({ faultPoints }) => ofPlan.length === 0 || !faultPoints));
-  if (share === null) return ofPlan.length === 0 ? "" : ` (a short test, with ${joinNames(ofPlan)})`;
+  if (share === null) return ofPlan.length === 0 ? "" : ` (with ${joinNames(ofPlan)})`;
   const percent = Math.floor((100 * share.made) / share.whole);
-  const ofRuns = `${percent === 0 ? "under 1" : percent} % of the ${share.basis} size`;
-  return ` (a short test, ${joinNames([ofRuns, ...ofPlan])})`;
+  const part = `${percent === 0 ? "under 1" : percent} %`;
+  const ofRuns = share.basis === "planned" ? `stopped at ${part} of the plan` : `${part} of a full test`;
+  return ` (${[ofRuns, ...ofPlan].join(", with ")})`;
 }
 
 function limitsOfPass(result: Campaign): readonly string[] {

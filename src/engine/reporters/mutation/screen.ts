@@ -151,7 +151,9 @@ function verdictOf({ mutation, campaign }: MutationScreen): [CampaignResult["ver
   const { mutants, planned, scoreMin, comparison } = mutation;
   const score = scoreOf(mutants);
   const kills = `the properties kill ${formatCount(score.covered)} of ${pluralize(score.total, "mutant")} (${percent(score)})`;
-  const outcome = comparison === undefined ? kills : describeComparison(comparison);
+  const unscored = mutants.length - score.total;
+  const others = unscored === 0 ? "" : `; ${formatCount(unscored)} more crashed or timed out`;
+  const outcome = comparison === undefined ? kills + others : describeComparison(comparison);
   const verdict = mutationVerdictOf(mutation);
   if (verdict === "interrupted") {
     const tried = comparison === undefined ? `${mutants.length} of ${pluralize(planned, "mutant")}` : outcome;

@@ -57,7 +57,7 @@ export const WIDTH_MAX = 100;
 /** The maximum length of a paragraph that quotes users' text, without and with `--verbose`. */
 const TEXT_LENGTH_MAX = { brief: 600, verbose: 20_000 };
 /** The maximum length of a command in a terminal. A longer one contains a whole scenario. */
-const COMMAND_LENGTH_MAX = 300;
+const COMMAND_LENGTH_MAX = 200;
 
 export class Layout {
   readonly paint: Colors;

@@ -104,10 +104,15 @@ export function describeBoundsOf(suite: SuiteResult): readonly string[] {
 function describeSearch({ bounds, states, safetyOnly }: Search): string {
   const limits = BOUND_NAMES.flatMap((name) => {
     const limit = bounds[name];
-    return typeof limit === "number" ? pluralize(limit, BOUNDS[name][0], BOUNDS[name][1]) : [];
+    return typeof limit === "number" && limit > 0 ? pluralize(limit, BOUNDS[name][0], BOUNDS[name][1]) : [];
   });
-  const safety = safetyOnly ? ", for safety but not for liveness" : "";
-  return `Explored all ${pluralize(states, "state")} with at most ${joinNames(limits)}${safety}`;
+  const absent = BOUND_NAMES.flatMap((name) => (bounds[name] === 0 ? BOUNDS[name][1] : []));
+  const clauses = [
+    ...(limits.length > 0 ? [` with at most ${joinNames(limits)}`] : []),
+    ...(absent.length > 0 ? [` without ${absent.join(" or ")}`] : []),
+    ...(safetyOnly ? [" for safety but not for liveness"] : []),
+  ];
+  return `Explored all ${pluralize(states, "state")}${clauses.join(",")}`;
 }
 
 function changeLines({ change }: SuiteResult, { base }: CampaignResult, prefix: string, layout: Layout): string[] {
@@ -122,8 +127,11 @@ function changeLines({ change }: SuiteResult, { base }: CampaignResult, prefix: 
   if (smallest === undefined) return lines;
   lines.push(layout.paragraph(describeStep(smallest), "    "));
   lines.push(...differenceLines(smallest, verbose).map((line) => `      ${printable(line)}`));
+  if (smallest.replay === null) return lines;
   const command = layout.pasteable(smallest.replay);
-  return command === null ? lines : [...lines, paint.faint(stepLine({ label: "See it", command }, "      "))];
+  const hint =
+    command === null ? "--verbose prints the command that replays it." : stepLine({ label: "See it", command });
+  return [...lines, paint.faint(`      ${hint}`)];
 }
 
 /** Returns the lines about known findings, and about earlier failures that now hold. */
