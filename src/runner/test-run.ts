@@ -244,7 +244,8 @@ function withoutExpectedFinding(entry: CorpusEntry): CorpusEntry {
  * verdict.
  */
 export function assertHolds({ summary }: Pick<AnySuite, "summary">, result: CampaignResult): void {
-  if (result.verdict !== "holds") throw reportError(renderText(result, NO_COLORS, replayOption()));
+  const title = result.suites[0]?.suite === summary ? "" : `${printable(summary)}\n`;
+  if (result.verdict !== "holds") throw reportError(title + renderText(result, NO_COLORS, replayOption()));
   const extent = result.extent === undefined ? [] : [`HOLDS ${describeVerdict(result)}`];
   for (const caveat of [...caveatsOf(result, true), ...extent]) warn(printable(`${summary}: ${caveat}`));
   for (const { id, title } of result.suites.flatMap(({ knownFindings }) => knownFindings))

@@ -35,18 +35,18 @@ describe.each([
     3,
   ],
   ["no suite", { ...SAMPLE_HOLDS, suites: [] }, "no suite ran", 3],
-  ["no run", withSuite({ runs: 0, corpus: 0 }), "raft: no run was made", 3],
+  ["no run", withSuite({ runs: 0, corpus: 0 }), "no run was made", 3],
   [
     "a corpus without the planned runs",
     withSuite({ runs: 0, corpus: 3, plannedRuns: null }),
     "none of the generated",
     3,
   ],
-  ["an undecided run", withSuite({ unknown: [{ run: 3, reason: "too long" }] }), "raft: 1 undecided run", 3],
-  ["an internal error", { ...SAMPLE_HOLDS, faults: [error("ModelBug: x")] }, "1 run ended with an error", 4],
-  ["a wrong condition", { ...SAMPLE_HOLDS, faults: [error("ConditionError: x")] }, "1 run ended with an error", 2],
+  ["an undecided run", withSuite({ unknown: [{ run: 3, reason: "too long" }] }), "1 undecided run", 3],
+  ["an internal error", { ...SAMPLE_HOLDS, faults: [error("ModelBug: x")] }, "ModelBug: x", 4],
+  ["a wrong condition", { ...SAMPLE_HOLDS, faults: [error("ConditionError: x")] }, "ConditionError: x", 2],
   ["a missing part", mergeShards([part(0)]), "part 2 of 2 is missing", 3],
-  ["a part without its suite", mergeShards([part(0), { ...part(1), suites: [] }]), "raft: the suite did not finish", 3],
+  ["a part without its suite", mergeShards([part(0), { ...part(1), suites: [] }]), "the suite did not finish", 3],
   ["an unreached situation", withSuite(rare(0)), "none of 100 runs reached raft/rare", 3],
   ["the same in all parts", mergeShards([part(0, rare(0, 50)), part(1, rare(0, 50))]), "none of 100 runs reached", 3],
   ["too little coverage", { ...SAMPLE_HOLDS, coverageFailures: ["Lines are at 3 %."] }, "Lines are at 3 %.", 3],
@@ -121,7 +121,7 @@ test("no format passes on a control character", () => {
 
 test("text fits a terminal of 80 columns, except for what is copied", () => {
   const lines = renderText(SAMPLE, NO_COLORS, { width: 80 }).split("\n");
-  expect(lines.filter((line) => line.length > 80 && !/Replay:|Saved:|See it:|\(at /.test(line))).toEqual([]);
+  expect(lines.filter((line) => line.length > 80 && !/Replay.*:|Saved as:|\(at /.test(line))).toEqual([]);
 });
 
 describe("report", () => {

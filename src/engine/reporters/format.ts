@@ -3,6 +3,7 @@ import type { SuiteResult, ViolationRow } from "../harness/results/result.ts";
 import { sideSearchesOf } from "../harness/results/search-results.ts";
 import { describeViolatedBounds } from "../harness/verdict/verification.ts";
 import { formatCount, pluralize } from "../narration/numbers.ts";
+import { printable } from "../narration/text.ts";
 import { groupBy } from "../simulator/collections.ts";
 
 /** A large number, short: `950`, `12.3 k`, `4.5 M`. */
@@ -105,3 +106,8 @@ export const SHRINKING_STOPPED = {
   interrupt: "Shrinking was interrupted, and kept its best result.",
   budget: "Shrinking reached its limit of executions or events, and kept its best result.",
 } as const;
+
+/** Text for a table cell: without line breaks and control characters, and with Markdown escaped. */
+export function markdownCell(words: string): string {
+  return printable(words.replaceAll(/\s+/g, " ").replaceAll(/([\\`*_<>|[\]#])/g, "\\$1"));
+}

@@ -18,6 +18,7 @@ import {
   describeViolated,
   formatSeconds,
   groupUndecided,
+  markdownCell,
   SHRINKING_STOPPED,
 } from "./format.ts";
 import { describeOccurrences, nameOfFinding } from "./known-findings.ts";
@@ -261,9 +262,4 @@ function code(words: string): string {
 
 function text(words: string): string {
   return markdownCell(truncate(words, TEXT_LENGTH_MAX));
-}
-
-/** Text for a table cell: without line breaks and control characters, and with Markdown escaped. */
-export function markdownCell(words: string): string {
-  return printable(words.replaceAll(/\s+/g, " ").replaceAll(/([\\`*_<>|[\]#])/g, "\\$1"));
 }

@@ -10,20 +10,12 @@ import * as markdown from "./markdown.ts";
 import { SAMPLE, SAMPLE_HOLDS, SAMPLE_SUITE } from "./sample.ts";
 import * as text from "./text.ts";
 
-// `vitest -u` rewrites the golden files. Review their diff.
-describe("a result, rendered", () => {
-  test("as text", async () => {
-    await expect(text.renderText(SAMPLE)).toMatchFileSnapshot("golden/violated.txt");
-    await expect(text.renderText(SAMPLE_HOLDS)).toMatchFileSnapshot("golden/holds.txt");
-  });
+const verbose = (result) => text.renderText(result, text.NO_COLORS, { verbose: true });
 
+// The screens have their golden files in test/screens. `vitest -u` rewrites the golden files. Review their diff.
+describe("a result, rendered", () => {
   test("as the table of rule by fault", async () => {
     await expect(renderCoverage(SAMPLE)).toMatchFileSnapshot("golden/coverage.txt");
-  });
-
-  test("as Markdown", async () => {
-    await expect(markdown.renderMarkdown(SAMPLE)).toMatchFileSnapshot("golden/violated.md.txt");
-    await expect(markdown.renderMarkdown(SAMPLE_HOLDS)).toMatchFileSnapshot("golden/holds.md.txt");
   });
 
   test("as JUnit XML", async () => {
@@ -45,9 +37,8 @@ test.each(REPORTERS)("the file format $name shows the properties of a result", (
 test("a result of corpus files alone has no hash, and no list of situations that were not reached", () => {
   const suites = [{ ...SAMPLE_SUITE, runs: 0, verdict: "holds" as const, violations: [], unknown: [] }];
   const result = { ...SAMPLE_HOLDS, suites };
-  expect(text.renderText(result)).toContain("reached 1 of 2 situations");
-  expect(text.renderText(result)).toContain("See what happens in a file: npx seatrial replay FILE --trace");
-  for (const rendered of [text.renderText(result), markdown.renderMarkdown(result)]) {
+  expect(verbose(result)).toContain("reached 1 of 2 situations");
+  for (const rendered of [verbose(result), markdown.renderMarkdown(result)]) {
     expect(rendered).not.toMatch(/never reached:|no run reached/);
     expect(rendered).not.toContain(result.hash);
   }
@@ -71,11 +62,11 @@ test("a blind spot of a property comes last, and any other remark stands beside 
   expect(text.renderText(result, text.NO_COLORS, { verbose: true })).toMatch(
     /a lock outlasts[\s\S]*Note: .*some writes \(9 runs\)/,
   );
-  expect(markdown.renderMarkdown(result)).toMatch(/^## .*\n\n> .*a lock outlasts.*\n\nProfile[\s\S]*some writes.*\n$/);
+  expect(markdown.renderMarkdown(result)).toMatch(/^## .*\n\n> .*a lock outlasts.*\n\n\| suite[\s\S]*some writes/);
 });
 
 describe.each([
-  ["text", text.renderText],
+  ["verbose text", verbose],
   ["Markdown", markdown.renderMarkdown],
 ])("a report as %s", (_name, render) => {
   test.each([
@@ -104,7 +95,7 @@ test("JUnit XML replaces characters that XML forbids", () => {
 
 test("text uses the given paint", () => {
   const paint = { ...text.NO_COLORS, bad: (part: string) => `<${part}>` };
-  expect(text.renderText(SAMPLE, paint)).toContain("raft: <VIOLATED>");
+  expect(text.renderText(SAMPLE, paint)).toContain("Verdict: <VIOLATED>");
 });
 
 test("formats numbers, durations and columns", () => {

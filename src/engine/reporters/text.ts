@@ -8,17 +8,9 @@ import { describeVerdict } from "../harness/verdict/statement.ts";
 import { decideVerdict } from "../harness/verdict/verdict.ts";
 import { isVerification } from "../harness/verdict/verification.ts";
 import { printable } from "../narration/text.ts";
+import { type Colors, NO_COLORS } from "./colors.ts";
 import { detailLines } from "./screen/details.ts";
-import {
-  type Colors,
-  joinSections,
-  Layout,
-  type NextStep,
-  NO_COLORS,
-  stepLine,
-  type TextOptions,
-  verdictLine,
-} from "./screen/layout.ts";
+import { joinSections, Layout, type NextStep, stepLine, type TextOptions, verdictLine } from "./screen/layout.ts";
 import { nextStepOf } from "./screen/next-step.ts";
 import { problemSections } from "./screen/problems.ts";
 import { propertyLines, suiteRows } from "./screen/properties.ts";

@@ -33,6 +33,8 @@ function passedIn(result: CampaignResult): string[] {
   return [...renderJunit(result).matchAll(/name="raft\/([\w-]+)" time="0"\/>/g)].map(([, name]) => name!);
 }
 
+const verbose = (result) => renderText(result, undefined, { verbose: true });
+
 const ALL = ["election-safety", "log-matching", "leader-is-elected"];
 
 test.each([
@@ -63,7 +65,10 @@ test.each([1, 2])("a pass of %i suites states its limits, and does not speak of 
     ...one,
     suites: Array.from({ length: count }, () => ({ ...one.suites[0]!, properties: SAMPLE_SUITE.properties.slice(1) })),
   };
-  for (const render of [renderText, renderJunit, renderMarkdown]) {
+  expect(renderText(result)).toContain(
+    "Explored all 1,234 states with at most 2 requests and 1 timeout, without crashes",
+  );
+  for (const render of [verbose, renderJunit, renderMarkdown]) {
     const report = render(result).replace(/\s+/g, " ");
     expect(report).toContain("verified for requests=2,timers=1,crashes=0: 1,234 states; cut by requests");
     expect(report).toContain("no search reached raft/sometimes/snapshot-installed");
@@ -71,8 +76,8 @@ test.each([1, 2])("a pass of %i suites states its limits, and does not speak of 
   }
 });
 
-test("shards add up their walks, and the reports show them", () => {
+test("shards add up their walks, and the verbose report shows them", () => {
   const suites = [{ ...SAMPLE_HOLDS.suites[0]!, walks: 4321 }];
   const merged = mergeShards([0, 1].map((index) => ({ ...SAMPLE_HOLDS, suites, shard: { index, of: 2 } })));
-  for (const render of [renderText, renderMarkdown]) expect(render(merged)).toContain("8,642 walks");
+  expect(verbose(merged)).toContain("8,642 walks");
 });

@@ -1,6 +1,6 @@
 import { printable } from "../../engine/narration/text.ts";
+import { markdownCell } from "../../engine/reporters/format.ts";
 import { escapeXml } from "../../engine/reporters/junit.ts";
-import { markdownCell } from "../../engine/reporters/markdown.ts";
 import { entryPointName } from "../cluster/driver/ingress.ts";
 import { displayName } from "../cluster/driver/names.ts";
 import { fixAsMarkdown } from "./fix/report.ts";

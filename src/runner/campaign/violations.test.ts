@@ -33,7 +33,9 @@ test("an announced violation is in the row of its cause, or else in the first ro
     collector.saveEarly(one, one.run);
   const groups = firsts.map((first) => ({ first, occurrences: 2 }));
   const rows = await collector.finish(groups, ({ run }) => firsts[run - 1]!);
-  expect(announced).toEqual([8, 9, 1].map((run) => expect.stringContaining(`run ${run}:`)));
+  expect(announced).toEqual(
+    ["is dim", "remains", "is missing"].map((words) => expect.stringContaining(`the lamp ${words}`)),
+  );
   expect(rows).toMatchObject([
     { run: 1, otherRuns: [{ run: 9, explanation: "the lamp remains" }] },
     { run: 2, otherRuns: [{ run: 8, explanation: "the lamp is dim" }] },
@@ -86,7 +88,7 @@ test.each([
 
 test("the live line names the injected faults", async () => {
   const { lines } = await report([["the lamp is off", "lamp.go"]]);
-  expect(lines).toEqual(["✗ lamps/converges, run 0: the lamp is off (injected: failedWrite)"]);
+  expect(lines).toEqual(['Found a violation of "lamps/converges": the lamp is off (injected: failedWrite)']);
 });
 
 test("a row names the violation that remains with the fixes of known findings", async () => {

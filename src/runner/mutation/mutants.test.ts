@@ -78,7 +78,7 @@ describe("mutants", () => {
     const options = { seed: 1, profile: "quick", seconds: 30, runTimeout: 90, reports: "reports", shrink: true };
     const bounds = [{ requests: 2, messages: "unlimited" }, { timers: 0 }] as const;
     expect(retryCommandOf(["a.ts"], { ...options, bounds })).toContain(
-      "--bounds requests=2,messages=unlimited --bounds timers=0 --seconds 30 --run-timeout 90s",
+      "--bounds requests=2,messages=unlimited --bounds timers=0 --run-timeout 90s",
     );
   });
 

@@ -100,7 +100,9 @@ function limitsOfPass(result: Campaign): readonly string[] {
 
 function inPlainWords(unmet: UnmetObligation, suite: SuiteResult): UnmetObligation {
   const { id, row, subject } = unmet;
-  if (id === "search/attempted") return { ...unmet, row: { ...row, without: () => ["some of the searches"] } };
+  const { without: _without, ...rest } = row;
+  if (id === "search/attempted") return { ...unmet, row: { ...rest, with: () => "only some of its searches" } };
+  if (id === "search/in-time") return { ...unmet, row: { ...rest, with: () => "an exhaustive search unfinished" } };
   if (id === "part/included") return { ...unmet, subject: Object.hasOwn(PARTS, subject) ? PARTS[subject]! : subject };
   return id === "property/can-fail" ? { ...unmet, subject: `"${propertyNameIn(suite, subject)}"` } : unmet;
 }

@@ -29,6 +29,23 @@ test("a whole campaign of the default size has a plain verdict", () => {
   expect([result.verdict, result.extent]).toEqual(["holds", undefined]);
 });
 
+/** The words of the verdict line, where they differ from the result's field `extent`. */
+const PLAIN_WORDS = {
+  "for 20 of 1,000 default runs": "in 22 runs (2 % of a full test)",
+  "for 20 of 50 planned runs": "in 22 runs (stopped at 40 % of the plan)",
+  "for 1 of 2 fault points, without the points of watchGap":
+    "in 22 runs (with 1 of 2 fault points), without the points of watchGap",
+  "for 1 of at least 2 fault points and 1 of 2 workloads":
+    "in 22 runs (with 1 of at least 2 fault points and 1 of 2 workloads)",
+  "for 1 of 2 fault points": "in 22 runs (with 1 of 2 fault points)",
+  "for part 1 of 2": "in 22 runs (part 1 of 2)",
+  "for 2 corpus files": "in 2 runs (only saved scenarios)",
+  "without walks or the corpus": "in 22 runs, without saved scenarios, with only some of its searches",
+  "with only 240 component runs of job, without the longest timers":
+    "in 242 runs, with only the component job, without the longest timers",
+  "with 1 small world unfinished": "in 22 runs, with an exhaustive search unfinished",
+};
+
 test.each<[string, Partial<SuiteResult>, Partial<CampaignResult>?]>([
   ["for 20 of 1,000 default runs", { defaultRuns: 1000 }],
   ["for 20 of 50 planned runs", { plannedRuns: 50 }, { stoppedBy: "time" }],
@@ -63,8 +80,9 @@ test.each<[string, Partial<SuiteResult>, Partial<CampaignResult>?]>([
 ])("every format says that a campaign holds %s", (extent, changes, campaign = {}) => {
   const result = resultWith(changes, campaign);
   expect(result).toMatchObject({ verdict: "holds", extent });
-  expect(renderText(result).trimEnd().split("\n").at(-1)).toContain(`Verdict: HOLDS ${extent}`);
-  expect(renderMarkdown(result).split("\n")[0]).toContain(`holds ${extent}`);
+  const words = PLAIN_WORDS[extent] ?? `in 22 runs, ${extent}`;
+  expect(renderText(result).trimEnd().split("\n").at(-1)).toBe(`Verdict: HOLDS ${words}`);
+  expect(renderMarkdown(result).split("\n")[0]).toContain(`holds ${words}`);
   expect(renderJunit(result)).toContain(`name="holds ${extent}"`);
 });
 
@@ -96,8 +114,8 @@ test("a pass says whether it concerns the built-in models", () => {
   const facts = { tally: new BatchCollector(), corpus: emptyTotals(), violations: [], wallSeconds: 0 };
   const reportOn = (suite: AnySuite) => renderText(resultWith({ tested: suiteResultOf(suite, plan, facts).tested! }));
   for (const suite of SUITES) {
-    expect(reportOn(suite)).toContain("Verdict: HOLDS; tested only built-in models");
-    expect(reportOn({ ...suite, system: toySuite([]).system })).toContain("Verdict: HOLDS; tested your code");
+    expect(reportOn(suite)).toContain("Verdict: HOLDS in 22 runs of the built-in models");
+    expect(reportOn({ ...suite, system: toySuite([]).system })).toContain("Verdict: HOLDS in 22 runs of your code");
   }
 });
 

@@ -1,6 +1,6 @@
 import type { CampaignResult } from "../../harness/results/result.ts";
 import { printable, truncate } from "../../narration/text.ts";
-import { markdownCell } from "../markdown.ts";
+import { markdownCell } from "../format.ts";
 import { coverageOverview, describeOmitted, type NameList } from "./overview.ts";
 import { fraction, type Measure, percent } from "./share.ts";
 import type { Totals } from "./totals.ts";

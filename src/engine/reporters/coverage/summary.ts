@@ -1,7 +1,7 @@
 import type { CampaignResult } from "../../harness/results/result.ts";
 import { printable, truncate } from "../../narration/text.ts";
+import type { Colors } from "../colors.ts";
 import { wrapText } from "../format.ts";
-import type { Colors } from "../text.ts";
 import { coverageOverview, describeOmitted, type NameList } from "./overview.ts";
 import { fraction, type Measure, missedOf, missedRanges, percent, type Share } from "./share.ts";
 import { allFiles, type Totals } from "./totals.ts";
@@ -20,10 +20,10 @@ const LEGENDS: Partial<Record<Measure, string>> = {
   rules: "rules: the decisions that a model can take, such as granting a vote",
 };
 
-const SUITES_MAX = 12;
+const SUITES_MAX = 6;
 const COMPONENTS_MAX = 10;
 /** The maximum number of output lines for the lists of gaps and the component rows together. */
-const GAP_LINES_MAX = 16;
+const GAP_LINES_MAX = 15;
 const LIST_LINES_MAX = 4;
 const NAME_WIDTH_MIN = 14;
 

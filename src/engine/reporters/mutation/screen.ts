@@ -14,9 +14,9 @@ import { isVerification } from "../../harness/verdict/verification.ts";
 import { formatCount, pluralize } from "../../narration/numbers.ts";
 import { propertyNameIn, withPropertyNames } from "../../narration/property-names.ts";
 import { joinNames, printable, truncate } from "../../narration/text.ts";
+import type { Colors } from "../colors.ts";
 import { percent } from "../coverage/share.ts";
 import {
-  type Colors,
   firstStep,
   joinSections,
   Layout,

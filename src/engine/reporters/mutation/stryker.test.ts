@@ -1,9 +1,11 @@
 import { createRequire } from "node:module";
 import { expect, test } from "vitest";
 import { type MutantOutcome, type MutationResult, mutationVerdictOf } from "../../harness/results/mutation.ts";
+import { SAMPLE_HOLDS } from "../sample.ts";
 import { NO_COLORS } from "../text.ts";
+import { renderMutationScreen } from "./screen.ts";
 import { renderStrykerReport } from "./stryker.ts";
-import { renderMutationText } from "./text.ts";
+import { describeScore } from "./text.ts";
 
 const require = createRequire(import.meta.url);
 
@@ -54,10 +56,14 @@ test("the report fits the schema of Stryker", () => {
 });
 
 test("the text counts crashes apart, says that time was up, and escapes what it quotes", () => {
-  const text = renderMutationText(resultOf(Object.values(OUTCOMES)), NO_COLORS);
-  expect(text).toContain("Mutation score: 25 % (1/4). Of the mutants that change a run: 50 % (1/2).");
+  const mutation = resultOf(Object.values(OUTCOMES));
+  const screen = { mutation, campaign: SAMPLE_HOLDS, skipped: [], written: [] };
+  const text = renderMutationScreen(screen, NO_COLORS, { verbose: true });
+  expect(describeScore(mutation)).toBe("Mutation score: 25 % (1/4). Of the mutants that change a run: 50 % (1/2).");
+  expect(text).toContain("the properties kill 1 of 4 mutants (25 %); 2 more crashed or timed out");
+  expect(renderMutationScreen(screen, NO_COLORS, {})).toContain("(time was up before all runs were tried)");
   expect(text).toContain("messages differ in run 7 of raft (time was up after 2 of 9 runs that reach it)");
-  expect(text).toContain("Killed no mutant: raft/log-matching.");
+  expect(text).toContain('Killed no mutant: "raft/log-matching"');
   expect(text).not.toContain("\u001b");
 });
 

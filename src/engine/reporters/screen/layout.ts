@@ -2,19 +2,8 @@
 import type { CampaignResult, ViolationRow } from "../../harness/results/result.ts";
 import { pluralize } from "../../narration/numbers.ts";
 import { printable, truncate } from "../../narration/text.ts";
+import type { Colors } from "../colors.ts";
 import { wrapText } from "../format.ts";
-
-/** Functions that highlight parts of a text, for example with colours. */
-export interface Colors {
-  readonly good: (text: string) => string;
-  readonly bad: (text: string) => string;
-  readonly doubtful: (text: string) => string;
-  readonly faint: (text: string) => string;
-}
-
-const same = (text: string) => text;
-
-export const NO_COLORS: Colors = { good: same, bad: same, doubtful: same, faint: same };
 
 /** The commands from which a report chooses its next step. Each is absent if the caller cannot offer it. */
 export interface Commands {

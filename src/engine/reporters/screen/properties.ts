@@ -18,6 +18,7 @@ interface Entry {
   readonly status: PropertyStatus;
 }
 
+const APPLICABLE = "the built-in properties that apply to this test";
 const ENTRIES_MAX = 12;
 const SUITES_MAX = 20;
 export const NAME_LENGTH_MAX = 80;
@@ -73,7 +74,7 @@ function entryLines({ name, kind, status }: Entry, layout: Layout): string[] {
     case "holds":
       return [layout.item(good("✓"), kind === "sometimes" ? `${name} (reached)` : name)];
     case "known finding":
-      return [layout.item(good("✓"), `${name}, apart from known bugs`)];
+      return [layout.item(good("✓"), `${name}, apart from known findings`)];
     case "never failing":
       return [layout.item(doubtful("!"), `${name}: may check nothing, because it also accepts corrupted states`)];
     case "not checked":
@@ -101,7 +102,7 @@ function othersLines(others: readonly PropertyRow[], suite: SuiteResult, isMore:
     const names = joinNames(holding.map(({ id }) => propertyNameIn(suite, id)));
     return [layout.item(mark, `seatrial's own checks: ${names}`)];
   }
-  if (!checksWholeSystem(suite)) return [layout.item(mark, "the built-in properties that apply to these runs")];
+  if (!checksWholeSystem(suite)) return [layout.item(mark, APPLICABLE)];
   return [layout.item(mark, countProperties(holding.length, isMore))];
 }
 
@@ -142,10 +143,10 @@ export function summarizeProperties(suite: SuiteResult, named = new Set<string>(
   const holds = (status: PropertyStatus) => status === "holds" || status === "known finding";
   const holding = entriesOf(suite).entries.filter(({ kind, status }) => kind !== "sometimes" && holds(status));
   const first = holding.find(({ name }) => !named.has(name)) ?? holding[0];
-  if (first === undefined) return "the properties that apply to these runs";
-  named.add(first.name);
   const count = suite.properties.filter(
     (one) => one.kind !== "sometimes" && holds(statusOfProperty(one, suite)),
   ).length;
+  if (first === undefined) return checksWholeSystem(suite) ? countProperties(count, false) : APPLICABLE;
+  named.add(first.name);
   return count > 1 ? `${first.name}, and ${countProperties(count - 1, true)}` : first.name;
 }

@@ -152,7 +152,9 @@ function findingLines(findings: SuiteResult["knownFindings"], layout: Layout): s
   const count = new Set(findings.map(({ id }) => id)).size;
   if (count === 0) return [];
   const title = count === 1 ? `: ${truncate(findings[0]!.title, 200)}` : "";
-  return [layout.paragraph(`Reproduced ${pluralize(count, "known bug")}, not counted as a violation${title}.`)];
+  return [
+    layout.paragraph(`Reproduced ${pluralize(count, "known finding")} (recorded bugs do not fail a test)${title}.`),
+  ];
 }
 
 /** Says what a pass does not show, beyond the limits that its verdict line and its list of properties name. */

@@ -14,6 +14,8 @@ import { NAME_LENGTH_MAX } from "./properties.ts";
 const VIOLATIONS_MAX = 20;
 const STORIES_MAX = 3;
 const SENTENCES_MAX = 4;
+/** The paragraphs of a violation that comes too late for a story. */
+const PARAGRAPHS_MAX = 2;
 const STORY_LINES_MAX = 40;
 const STORY_WIDTH_MAX = 120;
 
@@ -56,7 +58,7 @@ export function violationSections(result: CampaignResult, layout: Layout, hasNex
     const hasStory = layout.verbose || (i < STORIES_MAX && !found.isPreexisting);
     const lines = [
       heading(found, result.suites.length > 1, layout),
-      ...explanationLines(found, layout),
+      ...explanationLines(found, layout).slice(0, layout.verbose || i < STORIES_MAX ? undefined : PARAGRAPHS_MAX),
       ...(hasStory ? storyLines(found.violation, layout) : []),
       ...fileLines(found.violation, layout, !isOnly || i > 0),
     ];

@@ -1,6 +1,6 @@
 import type { KubeObject } from "../../../../models/machinery/kinds/index.ts";
 import { joinNames, printable, printableLines } from "../../../engine/narration/text.ts";
-import { markdownCell } from "../../../engine/reporters/markdown.ts";
+import { markdownCell } from "../../../engine/reporters/format.ts";
 import { type Colors, NO_COLORS } from "../../../engine/reporters/text.ts";
 import { groupBy } from "../../../engine/simulator/collections.ts";
 import { displayName, displayNameOf, objectNameOf } from "../../cluster/driver/names.ts";
