@@ -8,6 +8,7 @@ import { resourceOfKind } from "../../models/machinery/resources.ts";
 import { INITIAL_STORE } from "../../models/store/state.ts";
 import type { StoreState } from "../../models/store/types.ts";
 import type { Exemption } from "../../src/engine/checkers/property.ts";
+import { sentenceOf } from "../../src/engine/checkers/remarks.ts";
 import { type Mutable, PropertyHarness } from "../../src/engine/checkers/testing.ts";
 import type { ClusterInput, ClusterProcess, ClusterProperty } from "./cluster-property.ts";
 import { joinKey } from "./objects.ts";
@@ -174,7 +175,7 @@ export class ClusterHarness extends PropertyHarness<ClusterTypes> {
   }
 
   get remarks(): readonly string[] {
-    return this.monitor.remarks?.() ?? [];
+    return this.monitor.remarks?.().map(sentenceOf) ?? [];
   }
 }
 

@@ -1,6 +1,7 @@
 /** Makes a user's machine explorable by `verify`. */
 
 import type { MachineTypes, ProcessId } from "../../models/kernel/index.ts";
+import { remark } from "../engine/checkers/remarks.ts";
 import type { Exploration, HistoryView, PossibleRequest } from "../engine/explorer/types.ts";
 import type { Fault } from "../engine/simulator/faults.ts";
 import { HOST_DOWN, PROCESS_ENDED, resultOfResponse } from "./clients/calls.ts";
@@ -35,11 +36,15 @@ export function machineExploration(
     copy: deepCopy,
     get remarks() {
       // A function may return an arbitrary only for some numbers, and a different one for each.
-      const remarks = Array.from({ length: REQUESTS_MAX.quick }, (_, n) => valuesOf(n)?.remark);
-      const distinct = [...new Set(remarks)];
-      return distinct.flatMap((remark) => {
-        if (remark === undefined) return [];
-        return `${distinct.length === 1 ? "each request" : `request ${remarks.indexOf(remark)}`} ${remark}`;
+      const notes = Array.from({ length: REQUESTS_MAX.quick }, (_, n) => valuesOf(n)?.remark);
+      const distinct = [...new Set(notes)];
+      return distinct.flatMap((note) => {
+        if (note === undefined) return [];
+        return remark(
+          "verify/sampled-requests",
+          distinct.length === 1 ? "each request" : `request ${notes.indexOf(note)}`,
+          note,
+        );
       });
     },
     requests(n) {

@@ -1,6 +1,7 @@
 import * as Schema from "effect/Schema";
 import type { Machine, MachineTypes, ProcessId } from "../../models/kernel/index.ts";
 import type { Property } from "../engine/checkers/property.ts";
+import type { Remark } from "../engine/checkers/remarks.ts";
 import type { Bounds, Exploration } from "../engine/explorer/types.ts";
 import type { Arbitrary } from "../engine/harness/suite/fast-check.ts";
 import { savedInputsField } from "../engine/harness/suite/saved-inputs.ts";
@@ -224,7 +225,7 @@ export interface SuiteDefinition<T extends MachineTypes> extends Omit<Simulation
   /** Whether generated scenarios have `phases.quiet`, because the probes of `more` could repair a stall. */
   readonly isQuiet?: boolean;
   /** Returns remarks about the limitations of a run that uses these service implementations. */
-  remarks?(engines: Readonly<Record<ProcessId, string>>): readonly string[];
+  remarks?(engines: Readonly<Record<ProcessId, string>>): readonly (Remark | string)[];
   /**
    * Returns the config of a process, given the scenario's seed and, for a service with several implementations, the
    * name of the one that the scenario uses (`engine`).

@@ -9,7 +9,7 @@ export const STATUS_BYTES_MAX = 1000;
 export const CLEAR_LINE = "\r\u001b[2K";
 
 /** Some CI services cancel a job after ten minutes without output. */
-const LOG_SILENCE_MS_MAX = 300_000;
+export const LOG_SILENCE_MS_MAX = 300_000;
 
 /**
  * Returns the time until a log gets its next progress line. It grows, so that a long campaign does not fill the log.

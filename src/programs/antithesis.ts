@@ -2,6 +2,7 @@
 
 import { toKebabCase } from "../api/names.ts";
 import type { Monitor, Property } from "../engine/checkers/property.ts";
+import { remark } from "../engine/checkers/remarks.ts";
 import { printable } from "../engine/narration/text.ts";
 import type { ProcessView } from "../engine/simulator/system.ts";
 import type { AssertionCall } from "./sandbox/go/output/assertion-calls.ts";
@@ -93,16 +94,16 @@ function otherAssertions(isListed: Matcher, hasSources: boolean): Property<Progr
     source: "assertions of Antithesis' SDK that are not found in the program's sources",
     monitor({ violate }) {
       let hasAny = false;
-      const remark = hasSources
-        ? "some assertions are not found in the sources, so those of them that no run reaches are not known"
-        : "the module has no list of its assertions, so those that no run reaches are not known";
+      const reason = hasSources
+        ? "some assertions are not found in the sources, so those of them"
+        : "the module has no list of its assertions, so those";
       return {
         ...onHits((hit, host) => {
           if (isListed(hit)) return;
           hasAny = true;
           if (hit.kind === "always" && !hit.condition) violate(...violationOf(hit, host));
         }),
-        remarks: () => (hasAny ? [remark] : []),
+        remarks: () => (hasAny ? [remark("assertions/unlisted", "", reason)] : []),
       };
     },
   };

@@ -1,7 +1,7 @@
 // The binary hashes, remarks and assertions that the builds of Go programs add to a suite.
 import type { Property } from "../engine/checkers/property.ts";
+import { type Remark, remark } from "../engine/checkers/remarks.ts";
 import type { Suite } from "../engine/harness/suite/suite.ts";
-import { joinNames } from "../engine/narration/text.ts";
 import { assertionProperties } from "./antithesis.ts";
 import type { ProgramTypes } from "./sandbox/node/machine.ts";
 import { isGo, type PreparedProgram } from "./sandbox/programs.ts";
@@ -24,10 +24,10 @@ export function binariesOf(programs: readonly PreparedProgram[]): Pick<Suite, "b
  * Returns a remark that names the Go packages built without their cgo files. Such a package compiles, but may behave
  * differently.
  */
-export function remarksOnBuilds(programs: readonly PreparedProgram[]): readonly string[] {
+export function remarksOnBuilds(programs: readonly PreparedProgram[]): readonly Remark[] {
   const all = new Set(programs.filter(isGo).flatMap(({ info }) => info.withoutCgo));
   const packages = [...all].filter((name) => name !== ANTITHESIS_LOADER);
-  return packages.length === 0 ? [] : [`built as with CGO_ENABLED=0, without the cgo files of ${joinNames(packages)}`];
+  return packages.length === 0 ? [] : [remark("build/without-cgo", packages)];
 }
 
 /** Returns the properties for the Antithesis SDK assertions in the tested program. */

@@ -5,6 +5,7 @@ import type { KernelVariations } from "../api/kernel-variations.ts";
 import type { ConditionContext } from "../api/properties.ts";
 import type { SuiteDefinition } from "../api/simulate.ts";
 import type { Property } from "../engine/checkers/property.ts";
+import { type Remark, remark } from "../engine/checkers/remarks.ts";
 import { joinNames, printable } from "../engine/narration/text.ts";
 import type { Fault } from "../engine/simulator/faults.ts";
 import type { ProcessView, System } from "../engine/simulator/system.ts";
@@ -172,8 +173,8 @@ export function programSuiteDefinition(simulation: ProgramSimulation): SuiteDefi
     remarks: (named) => [
       ...remarksOnBuilds(programs),
       ...beside.flatMap((name) => {
-        const { remark, remarkWithoutEngine = remark } = services[name]!;
-        const limit = Object.hasOwn(named, name) ? remark : remarkWithoutEngine;
+        const { remark: usual, remarkWithoutEngine = usual } = services[name]!;
+        const limit = Object.hasOwn(named, name) ? usual : remarkWithoutEngine;
         return limit === undefined ? [] : [`${name} ${limit}`];
       }),
     ],
@@ -273,33 +274,27 @@ function localPorts(
 }
 
 /** Returns a remark if clients may be talking to the wrong one of a host's ports. */
-function remarksOnPorts({ state, config }: ProcessView<ProgramTypes>): readonly string[] {
+function remarksOnPorts({ state, config }: ProcessView<ProgramTypes>): readonly Remark[] {
   if (state === null || config.port !== undefined) return [];
   const ports = realmOfState(state).status.ports.filter((port) => port < FIRST_EPHEMERAL_PORT);
   if (ports.length < 2) return [];
-  return [
-    `the program listens on the ports ${joinNames(ports.map(String))}, and requests go to the first; the option port chooses another`,
-  ];
+  return [remark("port/ambiguous", ports.map(String))];
 }
 
-function remarksOnLoopback({ id, state }: ProcessView<ProgramTypes>): readonly string[] {
-  return (state === null ? [] : realmOfState(state).status.hiddenPorts).map(
-    (port) =>
-      `${id} refuses connections to port ${port}, because it listens only on localhost; listen on 0.0.0.0, or list the host in the option localhost`,
+function remarksOnLoopback({ id, state }: ProcessView<ProgramTypes>): readonly Remark[] {
+  return (state === null ? [] : realmOfState(state).status.hiddenPorts).map((port) =>
+    remark("port/only-localhost", id, String(port)),
   );
 }
 
 /** The length of an export as JSON from which copying it takes longer than a usual step. */
 const LARGE_EXPORT = 20_000;
 
-function remarksOnExports({ state, config }: ProcessView<ProgramTypes>): readonly string[] {
+function remarksOnExports({ state, config }: ProcessView<ProgramTypes>): readonly Remark[] {
   if (runsGo(config) || config.channel === "library") return [];
   return Object.entries(state?.exports ?? {})
     .filter(([, value]) => JSON.stringify(value).length > LARGE_EXPORT)
-    .map(
-      ([name]) =>
-        `runs are slow, because the large export ${printable(name)} is copied after every step; export only what the properties read`,
-    );
+    .map(([name]) => remark("runs/large-export", printable(name)));
 }
 
 function checkName(option: string, name: string, ids: readonly ProcessId[]): void {

@@ -2,6 +2,7 @@ import type { MachineTypes, ProcessId } from "../../models/kernel/index.ts";
 import type { ConditionContext } from "../api/properties.ts";
 import { countOf, joinCounts, type ObligationCounts } from "../engine/checkers/obligations.ts";
 import type { Monitor, MonitorContext, Property } from "../engine/checkers/property.ts";
+import { type Remark, remark } from "../engine/checkers/remarks.ts";
 import { sharedByRun } from "../engine/checkers/shared-monitor.ts";
 import { checkHooks, HAS_CHECKED_HOOKS } from "../engine/harness/run/monitor-hooks.ts";
 import type { ProcessView } from "../engine/simulator/system.ts";
@@ -22,7 +23,7 @@ import { explainPostgresGap, explainProbeFailure, probeMissesOf } from "./sandbo
 type Blocker =
   | UnsupportedCallOrStall
   | { readonly kind: "service"; readonly host: ProcessId; readonly stack: readonly string[]; readonly what: string };
-type RemarksOn<T extends MachineTypes> = (process: ProcessView<T>) => readonly string[];
+type RemarksOn<T extends MachineTypes> = (process: ProcessView<T>) => readonly Remark[];
 type Finder = () => Blocker | null;
 type FinderOf<T extends MachineTypes> = (context: MonitorContext<T>) => Finder;
 
@@ -169,12 +170,12 @@ function watchProbes<T extends MachineTypes>(
 }
 
 /** Returns remarks on the functions of a Go program that make the run slow, or that were suspended. */
-function remarksOnCost({ config }: { readonly config: unknown }): readonly string[] {
+function remarksOnCost({ config }: { readonly config: unknown }): readonly Remark[] {
   if (!isProgramConfig(config)) return [];
   const { hotCall, busyLoops } = observationsOf(config);
   return [
-    ...(hotCall === null ? [] : [`runs are slow, because the program spends most of its time in ${hotCall}`]),
-    ...[...busyLoops].map((loop) => `${loop} seems to wait in a busy loop, so it is suspended for 10 ms at a time`),
+    ...(hotCall === null ? [] : [remark("runs/slow", `the program spends most of its time in ${hotCall}`)]),
+    ...[...busyLoops].map((loop) => remark("program/busy-loop", loop)),
   ];
 }
 

@@ -4,6 +4,7 @@ import { describe, expect, onTestFinished, test } from "vitest";
 import type { StoreRequest } from "../../models/store/types.ts";
 import { linearizableWithin } from "../../properties/store/linearizable-history.ts";
 import { Reports, seatrial } from "../../test/cli.ts";
+import { sentenceOf } from "../engine/checkers/remarks.ts";
 import { runScenario } from "../engine/harness/run/run.ts";
 import { shrink } from "../engine/harness/shrinking/shrink.ts";
 import { fc } from "../engine/harness/suite/fast-check.ts";
@@ -40,7 +41,9 @@ describe("the suite", () => {
   test("holds for a correct member, and names the properties that it does not check", () => {
     const suite = suiteWith();
     expect(runScenario(suite, scenarioWith()).verdict).toEqual({ kind: "holds" });
-    expect(suite.remarks!(scenarioWith())).toEqual([expect.stringMatching(/not checked.*store\/same-content/)]);
+    expect(suite.remarks!(scenarioWith()).map(sentenceOf)).toEqual([
+      expect.stringMatching(/not checked.*store\/same-content/),
+    ]);
   });
 
   test.each([

@@ -4,6 +4,7 @@ import { CLIENT_NOTES } from "../../models/client/index.ts";
 import type { StoreWorldTypes } from "../../models/client/types.ts";
 import { takesPart } from "../../properties/raft/quorum.ts";
 import { isClient } from "../../properties/store/store-property.ts";
+import { remark } from "../engine/checkers/remarks.ts";
 import { standardProfiles } from "../engine/generators/profiles.ts";
 import type { RealFields } from "../engine/harness/edits/variant.ts";
 import type { World } from "../engine/simulator/world.ts";
@@ -39,7 +40,13 @@ export function realStoreSuite(
     schema,
     simplify,
     simplifyOperation: simplifyOperation!,
-    campaign: `The members are ${origin}, and the clients are models. Faults do not include ${UNFIT_FAULTS.join(", ")}. The named scenarios and failures of the models are left out`,
+    campaign: [
+      remark(
+        "components/real",
+        "the members of etcd",
+        `The members are ${origin}, and the clients are models. Faults do not include ${UNFIT_FAULTS.join(", ")}. The named scenarios and failures of the models are left out`,
+      ),
+    ],
     leftOut: [`${unchecked.length} properties of the model`],
     binaries: { etcd: program.hash },
     profiles: standardProfiles(
@@ -73,9 +80,7 @@ export function realStoreSuite(
       readContents(world, poll);
       for (const id of listingVoters(world.processes)) callCluster(world, id, `members${poll}.${id}`, null);
     },
-    remarks: () => [
-      `these properties are not checked, because they have not been adapted to real members: ${unchecked.join(", ")}`,
-    ],
+    remarks: () => [remark("properties/not-for-real", unchecked, "they have not been adapted to real members")],
     narrator: () => new RealStoreNarrator(),
   };
   return suite;

@@ -61,7 +61,7 @@ export class AssertedRuns {
       const lines = unmet.flatMap((one) => (one.preventsPass ? `${reasonOf(one, runs)}. ${one.row.remedy}` : []));
       throw reportError(lines.map((line) => printable(`UNDECIDED: ${name}: ${line}`)).join("\n"));
     }
-    for (const one of unmet) if (one.row.isRemarked) warn(printable(`${name}: ${reasonOf(one, runs)}`));
+    for (const one of unmet) if (one.row.remark) warn(printable(`${name}: ${reasonOf(one, runs)}`));
     const limits = limitsOf(unmet);
     if (limits.length > 0) warn(printable(`${name}: HOLDS for ${pluralize(runs, "scenario")}, ${limits.join(", ")}`));
   }

@@ -3,6 +3,7 @@
 import { existsSync, statSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { join, resolve } from "node:path";
+import { remark } from "../engine/checkers/remarks.ts";
 import type { CampaignPlan } from "../engine/harness/campaign/campaign.ts";
 import { decodeVariant, type RealComponents } from "../engine/harness/edits/variant.ts";
 import type { Scenario } from "../engine/harness/suite/scenario.ts";
@@ -205,11 +206,11 @@ function withCorpus(
       unreadable,
       ...(profile.regressionsOnly && { scope: { leftOut: ["named scenarios"] } }),
     };
-  const files = left.map(({ file }) => file).join(", ");
-  const campaign = [suite.campaign, `These files did not run, because they need --real or --compare: ${files}`];
+  const files = left.map(({ file }) => file);
+  const campaign = [...(suite.campaign ?? []), remark("scenarios/need-real", files)];
   const leftOut = [`${pluralize(left.length, "file")} for real components`];
   return {
-    suite: { ...suite, campaign: campaign.filter(Boolean).join(". ") },
+    suite: { ...suite, campaign },
     plan,
     corpus,
     unreadable,

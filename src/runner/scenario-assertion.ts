@@ -1,6 +1,7 @@
 /** Runs a single scenario as an assertion, for tests in which fast-check generates and shrinks the scenarios. */
 
 import { workerData } from "node:worker_threads";
+import { BRIEF, remarkLinesOfRun } from "../engine/checkers/remark-lines.ts";
 import { describeChangedInputs } from "../engine/harness/campaign/changed-inputs.ts";
 import { shrunkFrom } from "../engine/harness/campaign/scenario-arbitrary.ts";
 import { candidateFindings } from "../engine/harness/edits/known-findings.ts";
@@ -67,9 +68,9 @@ export class ScenarioAsserter {
     const reason = mustCheckInputs(scenario, result) ? describeChangedInputs(this.#suite, scenario, 0) : null;
     if (reason !== null) result = { ...result, verdict: { kind: "unknown", reason } };
     if (result.verdict.kind !== "holds") result = redactResult(result, redactorFor(this.#suite, scenario));
-    const { verdict, hash, remarks = [] } = result;
+    const { verdict, hash } = result;
     if (verdict.kind === "holds") {
-      if (parent === undefined) this.#printOnce(remarks);
+      if (parent === undefined) this.#printOnce(remarkLinesOfRun(this.#suite, result));
       return result;
     }
     // Shrinking must not turn a violation into that of another property, or into an undecided run.
@@ -109,10 +110,13 @@ export class ScenarioAsserter {
     return reportError([...lines, ...(replay === null ? [] : [`Replay: ${replay}`])].map(printable).join("\n"));
   }
 
-  #printOnce(remarks: readonly string[]): void {
-    for (const remark of remarks) {
-      if (!this.#printed.has(remark)) warn(printable(`${this.#suite.name}: ${remark}`));
-      this.#printed.add(remark);
+  /** Prints the lines that no earlier run has had, until they fill a screen's room for remarks. */
+  #printOnce(lines: readonly string[]): void {
+    for (const line of lines) {
+      if (this.#printed.has(line) || this.#printed.size > BRIEF.lines) continue;
+      const text = this.#printed.size < BRIEF.lines ? line : "Further remarks are not shown.";
+      warn(printable(`${this.#suite.name}: ${text}`));
+      this.#printed.add(line);
     }
   }
 }

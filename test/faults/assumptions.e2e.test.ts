@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import { search } from "../../src/engine/explorer/testdata/search.ts";
 import { scenarioOf } from "../../src/engine/harness/campaign/campaign.ts";
 import { planSearches } from "../../src/engine/harness/campaign/search-plan.ts";
-import { runScenario, SKIPPED_EVENTS } from "../../src/engine/harness/run/run.ts";
+import { runScenario } from "../../src/engine/harness/run/run.ts";
 import { findScriptError } from "../../src/engine/harness/suite/script-errors.ts";
 import type { AnySuite } from "../../src/engine/harness/suite/suite.ts";
 import { reasonsWith } from "../../src/engine/reporters/sample.ts";
@@ -134,7 +134,7 @@ test("a scenario cannot break the assumptions", () => {
   const interruptedBy = { kind: "kill", afterEffects: 0 };
   for (const event of [{ kind: "kill" }, { kind: "timer", name: "retry", interruptedBy }]) {
     const result = runScenario(suite, scripted(suite, { allows: ["kill"], events: [{ ...event, process: "writer" }] }));
-    expect([result.faultCounts, result.remarks]).toEqual([{}, [SKIPPED_EVENTS]]);
+    expect([result.faultCounts, result.remarks]).toEqual([{}, [expect.stringContaining("were skipped")]]);
   }
   const lost = scripted(suite, { events: [] }, { phases: { chaosMs: 0, stayDown: ["a", "writer"] } });
   expect(suite.contradiction(lost)?.path).toEqual(["phases", "stayDown", 1]);

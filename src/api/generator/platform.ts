@@ -1,4 +1,5 @@
 import type { MachineTypes } from "../../../models/kernel/index.ts";
+import type { Remark } from "../../engine/checkers/remarks.ts";
 import type { Arbitrary } from "../../engine/harness/suite/fast-check.ts";
 import type { Scenario } from "../../engine/harness/suite/scenario.ts";
 import type { AnySuite, Profile } from "../../engine/harness/suite/suite.ts";
@@ -22,7 +23,7 @@ export interface Platform<T extends MachineTypes> {
   readonly limits: TimeLimits;
   readonly deployment?: Pick<FaultScope, "deployed" | "graceMs">;
   /** Remarks about cases that the generated faults cannot cover. */
-  readonly remarks?: readonly string[];
+  readonly remarks?: readonly Remark[];
   /** Begins to observe a fault-free run. */
   observe(): Observation<T>;
 }

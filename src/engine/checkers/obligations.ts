@@ -1,6 +1,7 @@
 import { pluralize } from "../narration/numbers.ts";
 import { joinNames } from "../narration/text.ts";
 import { addCounts } from "../simulator/collections.ts";
+import type { RemarkKindId } from "./remark-kinds.ts";
 
 /**
  * The sizes of a test, in ascending order. A `part` is a shard or a few given scenarios, and a `large` test is a
@@ -25,8 +26,8 @@ export interface Obligation {
   without?(subjects: readonly string[]): readonly string[];
   /** Returns the words that follow "with" in that line. */
   with?(subjects: readonly string[]): string;
-  /** Set if a pass also prints the reason, as a remark. */
-  readonly isRemarked?: true;
+  /** Set if a pass also prints the reason, as a remark of this kind. */
+  readonly remark?: RemarkKindId;
   /** Set if nearly every run meets the obligation, so that even the pass of a single scenario mentions it. */
   readonly isOfEveryRun?: true;
   /** The type of the error in a JUnit report. Defaults to `untested`. */
@@ -288,14 +289,14 @@ export const OBLIGATIONS = {
     unmet: "extent",
     reason: (id) => `${id} never failed, even on damaged states`,
     with: (ids) => `${joinNames(ids, 3)} never failing`,
-    isRemarked: true,
+    remark: "property/never-failed",
   },
   "property/undoubted": {
     text: "Some run refutes each doubt that a monitor raises about its property.",
     remedy: "Read the remark, and correct the condition if it checks nothing.",
     unmet: "extent",
     with: () => "a condition that may check nothing",
-    isRemarked: true,
+    remark: "property/doubted",
   },
   "property/empty-result": {
     text: "A condition that holds by returning nothing has made its test by then, as its calls on damaged states show.",

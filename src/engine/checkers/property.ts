@@ -1,6 +1,7 @@
 import type { MachineTypes, Micros } from "../../../models/kernel/index.ts";
 import type { Observer, ProcessView } from "../simulator/system.ts";
 import { countsOf, joinCounts, type ObligationCounts } from "./obligations.ts";
+import type { Remark } from "./remarks.ts";
 
 /**
  * A property that is checked in every run.
@@ -154,7 +155,7 @@ export interface Monitor<T extends MachineTypes> extends Observer<T> {
    * Returns sentences to show beside the verdict. Results count the runs in which each sentence occurs. Called once, at
    * the end of the run.
    */
-  remarks?(): readonly string[];
+  remarks?(): readonly (Remark | string)[];
   /**
    * Says why the run has far more events than usual, or returns null. Progress lines and remarks show the reason, and
    * such a run is left undecided soon after the time limit of its campaign.

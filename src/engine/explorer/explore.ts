@@ -3,6 +3,7 @@
 import type { MachineTypes } from "../../../models/kernel/index.ts";
 import type { ObligationCounts } from "../checkers/obligations.ts";
 import type { Property } from "../checkers/property.ts";
+import { type Remark, remark, remarkFieldsOf } from "../checkers/remarks.ts";
 import { joinNames } from "../narration/text.ts";
 import { STAY_DOWN } from "../simulator/failures.ts";
 import { type Allowed, allowedBy, beyondScripts, type FoundScript } from "../simulator/script/schema.ts";
@@ -28,7 +29,6 @@ import type { Track } from "./tracks.ts";
 import {
   BOUND_NAMES,
   type Bounds,
-  EXACT_TIMERS,
   type Exploration,
   limitOf,
   type Precision,
@@ -109,14 +109,14 @@ export function explore<Op>(options: ExploreOptions<Op>): Explored {
     usesSymmetry: options.exploration.symmetric.length > 0,
     hasAllDuplicates: options.mayExceedDuplicates || options.bounds.duplicates === "unlimited",
   };
-  const remarks: string[] = [];
+  const remarks: Remark[] = [];
   for (;;) {
     try {
       return new Attempt(options, precision, remarks).run();
     } catch (error) {
       if (!(error instanceof SearchRestart)) throw error;
       precision = { ...precision, ...error.change };
-      if (error.message !== "") remarks.push(error.message);
+      if (error.remark !== undefined) remarks.push(error.remark);
     }
   }
 }
@@ -124,7 +124,7 @@ export function explore<Op>(options: ExploreOptions<Op>): Explored {
 class Attempt<Op> {
   readonly #options: ExploreOptions<Op>;
   readonly #precision: Precision;
-  readonly #remarks: string[];
+  readonly #remarks: Remark[];
   readonly #meter = new MemoryMeter();
   readonly #ids: readonly string[];
   readonly #space: StateSpace;
@@ -134,7 +134,7 @@ class Attempt<Op> {
   /** Whether the search is complete for safety, and has gone on to liveness. */
   #isSafe = false;
 
-  constructor(options: ExploreOptions<Op>, precision: Precision, remarks: readonly string[]) {
+  constructor(options: ExploreOptions<Op>, precision: Precision, remarks: readonly Remark[]) {
     const { exploration, properties } = options;
     const system = options.system();
     const meter = this.#meter;
@@ -233,7 +233,8 @@ class Attempt<Op> {
       depth: this.#safety?.depth ?? 0,
       cutBy: BOUND_NAMES.filter((_, i) => isCut[i]),
       unjudged: [...this.#judge.unjudged].map(([property, why]) => ({ property, reason: why })),
-      remarks: [...this.#remarks, ...this.#assumptions()],
+      remarks: [],
+      ...remarkFieldsOf([...this.#remarks, ...this.#assumptions()]),
     };
     const faults = end === "complete" ? this.#coveredFaults() : [];
     return {
@@ -402,7 +403,7 @@ class Attempt<Op> {
     throw new SearchStop("endless", `${part} changes with each duplicate of a message`);
   }
 
-  #assumptions(): readonly string[] {
+  #assumptions(): readonly (Remark | string)[] {
     const { exploration } = this.#options;
     const { isTimed } = this.#precision;
     const { timeline } = this.#space.rules;
@@ -411,12 +412,10 @@ class Attempt<Op> {
     const groups = exploration.symmetric.map((group) => joinNames(group));
     return [
       ...exploration.remarks,
-      ...(beyond.length > 0 ? [`only run injects these faults: ${beyond.join(", ")}`] : []),
-      ...(isTimed ? [EXACT_TIMERS] : []),
+      ...(beyond.length > 0 ? [remark("verify/other-faults", beyond)] : []),
+      ...(isTimed ? [remark("verify/exact-timers")] : []),
       ...(timeline === null ? [] : [timeline.assumption]),
-      ...(isTrusted
-        ? [`the properties are assumed to judge the states of these processes alike: ${groups.join("; ")}`]
-        : []),
+      ...(isTrusted ? [remark("verify/symmetric-properties", groups)] : []),
     ];
   }
 }

@@ -3,6 +3,7 @@
  * true and keeps them true. An execution is fair if no message and no timer waits in it for ever (weak fairness).
  */
 
+import { type Remark, remark } from "../checkers/remarks.ts";
 import { allowedBy } from "../simulator/script/schema.ts";
 import { circulatingMessages } from "./circulation.ts";
 import { isTimely, type Path } from "./counterexample.ts";
@@ -23,7 +24,7 @@ import { Zones } from "./zones.ts";
 type Phase = Exclude<Rules["phase"], "disturbed">;
 
 export type LivenessResult =
-  | { readonly kind: "holds"; readonly remarks: readonly string[] }
+  | { readonly kind: "holds"; readonly remarks: readonly Remark[] }
   | { readonly kind: "violated" }
   /** `property` is null if the reason concerns all liveness properties. */
   | { readonly kind: "unsure"; readonly property: string | null; readonly reason: string };
@@ -50,17 +51,12 @@ interface Setting extends SearchContext {
   readonly watchesGrowth: boolean;
 }
 
-const ASSUMED_ORDER = {
-  eager: "",
-  patient: ", and that messages arrive before the next timer fires",
-  ordered:
-    ", and that messages arrive before the next timer fires; with a bound on messages or deviations, in one fixed order",
+const FAIRNESS = {
+  eager: remark("verify/fairness"),
+  patient: remark("verify/prompt-messages"),
+  ordered: remark("verify/prompt-messages", "", "; with a bound on messages or deviations, in one fixed order"),
 } as const;
-const TIMED = "liveness relies on the durations of timers, and assumes that messages take no time after the faults";
-const FEW_CIRCULATE =
-  "some messages can circulate for ever; liveness assumes that at most two different ones outlast the faults";
 
-const UNTIMELY = "a state is assumed to be unreachable if the durations of timers rule out all its paths in the search";
 const NOT_FOLLOWED: LivenessResult = {
   kind: "unsure",
   property: null,
@@ -152,8 +148,8 @@ function checkByRuns(
   // A search without time keeps only the shortest path to a state, although time may allow a longer one.
   if (open.size > 0 && (zones ?? timeline) === null) throw new SearchRestart({ isTimed: true, usesSymmetry: false });
   if ([...open.values()].includes(true)) return NOT_FOLLOWED;
-  const remark = `${reason}, so liveness is checked by one run from each state of the processes, which must converge in time`;
-  return { kind: "holds", remarks: [remark, ...(open.size > 0 ? [UNTIMELY] : [])] };
+  const byRuns = remark("verify/liveness-by-runs", "", reason);
+  return { kind: "holds", remarks: [byRuns, ...(open.size > 0 ? [remark("verify/untimely-states")] : [])] };
 }
 
 /** Returns the choices of the processes that stay down after a state. Without failure assumptions, null is the only one. */
@@ -230,9 +226,9 @@ class FairSearch {
     if (this.#hasUnreachedState && this.#doubt === null)
       return this.#isTimed ? { kind: "endless", reason: "executions leave the constraint" } : NOT_FOLLOWED;
     const remarks = [
-      `liveness assumes that after the faults no message or timer waits for ever${ASSUMED_ORDER[this.#space.rules.phase as Phase]}`,
-      ...(this.#isTimed ? [TIMED] : []),
-      ...(this.#circulating.size > 0 ? [FEW_CIRCULATE] : []),
+      FAIRNESS[this.#space.rules.phase as Phase],
+      ...(this.#isTimed ? [remark("verify/timed-liveness")] : []),
+      ...(this.#circulating.size > 0 ? [remark("verify/circulating-messages")] : []),
     ];
     return this.#doubt ?? { kind: "holds", remarks };
   }

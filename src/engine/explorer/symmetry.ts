@@ -4,6 +4,8 @@
  * Nothing is renamed in a state, because names can hide anywhere in it. Instead, the image of a state under a swap is
  * the state that the swapped inputs lead to. If one state would get two images, the processes are not interchangeable.
  */
+
+import { remark } from "../checkers/remarks.ts";
 import type { History } from "./histories.ts";
 import { Orbits } from "./orbits.ts";
 import type { MemoryMeter } from "./pool.ts";
@@ -102,7 +104,7 @@ export class Swap {
   }
 
   refuse(how: string): never {
-    throw new SearchRestart({ usesSymmetry: false }, `symmetry was not used, because ${this.#names} ${how}`);
+    throw new SearchRestart({ usesSymmetry: false }, remark("verify/no-symmetry", this.#names, how));
   }
 
   #link(outcome: Outcome, image: Outcome): void {

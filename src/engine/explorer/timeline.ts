@@ -1,4 +1,6 @@
 /** The time of a search whose machines read their clocks. */
+
+import { type Remark, remark } from "../checkers/remarks.ts";
 import { GAP_US, LATENCY_MAX_US } from "../simulator/script/agenda.ts";
 import { msText } from "../simulator/script/words.ts";
 import { type MemoryMeter, Pool } from "./pool.ts";
@@ -28,7 +30,7 @@ const DEFAULT_STEPS_MS = [3_600_000];
 /** All clocks show the same time, which moves in coarse steps: to the next firing of a timer, or by a fixed amount. */
 export class Timeline implements Track {
   readonly column: number;
-  readonly assumption: string;
+  readonly assumption: Remark;
   readonly #moments: Pool<Moment>;
   readonly #waits: readonly Stimulus[];
 
@@ -36,7 +38,7 @@ export class Timeline implements Track {
     const stepsUs = stepsMs.map((ms) => Math.round(ms * 1000));
     const steps = stepsUs.length === 0 ? "" : ` or in steps of ${stepsUs.map(msText).join(" or ")} (clockStepsMs)`;
     this.column = column;
-    this.assumption = `all clocks are assumed to agree; time moves only to the earliest firing of a timer${steps}, and a paused process handles its late timers first`;
+    this.assumption = remark("verify/equal-clocks", "", steps);
     this.#moments = new Pool(meter);
     this.#waits = stepsUs.map((durationUs) => ({ id: -1, process: 0, kind: "wait", durationUs }));
     this.#idOf(0, 0, []);

@@ -1,6 +1,7 @@
 /** The inputs and the result of an exhaustive search. */
 import * as Schema from "effect/Schema";
 import type { MachineTypes, ProcessId } from "../../../models/kernel/index.ts";
+import { type Remark, RemarkKindsSchema } from "../checkers/remarks.ts";
 import type { Fault } from "../simulator/faults.ts";
 import { described, integer, optional } from "../simulator/schema.ts";
 import type { ProcessView } from "../simulator/system.ts";
@@ -58,6 +59,7 @@ export const SearchSchema = Schema.Struct({
     "The properties that the search could not judge exactly.",
   ),
   remarks: described(Schema.Array(Schema.String), "The assumptions on which the result rests."),
+  remarkKinds: optional(RemarkKindsSchema, "The kind and the subject of each sentence in `remarks`."),
 });
 
 /** The facts of one exhaustive search. */
@@ -132,8 +134,8 @@ export interface Exploration<Op = unknown> {
   readonly asked: readonly ProcessId[];
   /** Groups of processes that are interchangeable, also for the properties. */
   readonly symmetric: readonly (readonly ProcessId[])[];
-  /** Sentences about what the search leaves out. */
-  readonly remarks: readonly string[];
+  /** Remarks about what the search leaves out. */
+  readonly remarks: readonly (Remark | string)[];
   /**
    * Returns a text that is equal for two states of a machine only if they behave alike, like TLC's `VIEW`. The search
    * keeps the first of them. By default, states must be equal.
@@ -175,10 +177,6 @@ export interface ReportingMachine {
   readonly changesParts?: boolean;
 }
 
-/** The remark of a search that needed the durations of timers. */
-export const EXACT_TIMERS =
-  "the result relies on timers that keep their durations exactly, on clocks without drift, and on syncs that take no time";
-
 /** Ends a search early. */
 export class SearchStop extends Error {
   readonly end: "time" | "memory" | "size" | "endless" | "unsupported";
@@ -216,10 +214,12 @@ export interface Precision {
 /** Starts a search again, with other settings. */
 export class SearchRestart extends Error {
   readonly change: Partial<Precision>;
+  /** Tells the user why. */
+  readonly remark: Remark | undefined;
 
-  /** @param remark a sentence for the result, or an empty string */
-  constructor(change: Partial<Precision>, remark = "") {
-    super(remark);
+  constructor(change: Partial<Precision>, remark?: Remark) {
+    super();
+    this.remark = remark;
     this.change = change;
   }
 }

@@ -1,3 +1,4 @@
+import { type Remark, type RemarkFields, remarkCountsOf, remarkFieldsOf } from "../checkers/remarks.ts";
 import {
   addCoverage,
   addNotes,
@@ -55,7 +56,6 @@ export class BatchBuilder {
 
   addAttempt({ strategy, row }: ChosenSearch, { result, notes, details }: AttemptOutcome, place: NumberedRun): void {
     const sums = this.#sums;
-    const { remarks = [] } = result;
     const figures = { ...result };
     if (result.remarks !== undefined) delete figures.remarks;
     figures.reached = result.reached.filter((id) => this.#isFirst(id));
@@ -68,14 +68,20 @@ export class BatchBuilder {
       addCounts(sums.struck, result.faultCounts);
       addNotes(sums, { obligations: result.obligations });
     }
-    if (!strategy.isPartial) for (const remark of remarks) this.addRemark(remark);
+    if (!strategy.isPartial) this.#addRemarks(result);
     if (notes !== undefined) addNotes(sums, notes);
     if (result.effect !== undefined) addNotes(sums, { changeTally: tallyOf(result.effect, place) });
     if (details !== undefined) this.#details.push({ ...joinBatches([]), ...details });
   }
 
-  addRemark(remark: string): void {
-    if (this.#isFirst(remark)) addNotes(this.#sums, { remarks: { [remark]: 1 } });
+  addRemark(one: Remark): void {
+    this.#addRemarks(remarkFieldsOf([one]));
+  }
+
+  #addRemarks({ remarks, remarkKinds }: RemarkFields): void {
+    if (remarks === undefined) return;
+    const fresh = remarks.filter((sentence) => this.#isFirst(sentence));
+    if (fresh.length > 0) addNotes(this.#sums, remarkCountsOf({ remarks: fresh, remarkKinds }));
   }
 
   /** Adds the attempts of one search for the current run to the row of that search. */

@@ -3,11 +3,12 @@
 import type { MachineTypes } from "../../../models/kernel/index.ts";
 import { joinCounts, type ObligationCounts } from "../checkers/obligations.ts";
 import type { Property } from "../checkers/property.ts";
+import { readRemarks } from "../checkers/remarks.ts";
 import { type Explored, explore } from "../explorer/explore.ts";
 import type { Bounds, Search } from "../explorer/types.ts";
 import { plannedSearch, type SearchPlan } from "../harness/campaign/search-plan.ts";
 import { confirmViolation, runAudited } from "../harness/run/audit.ts";
-import { type RunResult, runScenario, SKIPPED_EVENTS } from "../harness/run/run.ts";
+import { type RunResult, runScenario } from "../harness/run/run.ts";
 import type { Scenario } from "../harness/suite/scenario.ts";
 import type { AnySuite } from "../harness/suite/suite.ts";
 import { FAULT_KINDS } from "../simulator/faults.ts";
@@ -52,7 +53,7 @@ export function runSearch(
     audit: (script, workload) => countsOfRuns.push(runAudited(suite, withScript(exact, script, workload)).obligations),
     lastRun: () => ({
       undecided: last?.verdict.kind === "unknown" ? last.verdict.reason : null,
-      hasSkipped: last?.remarks?.includes(SKIPPED_EVENTS) === true,
+      hasSkipped: readRemarks(last ?? {}).some(({ kind }) => kind === "script/skipped-events"),
     }),
     confirm(script, workload) {
       const scenario = withScript(exact, script, workload);

@@ -5,6 +5,7 @@
  * if it remains in a variant of the scenario that does not have the first violation.
  */
 
+import { type Remark, remark } from "../checkers/remarks.ts";
 import { isSameViolation } from "../harness/run/cause.ts";
 import { type RunResult, runScenario, type Violation } from "../harness/run/run.ts";
 import type { Scenario } from "../harness/suite/scenario.ts";
@@ -31,7 +32,7 @@ export function* furtherViolations(
   suite: AnySuite,
   scenario: Scenario,
   first: Violation,
-): Generator<ViolatedRun | string> {
+): Generator<ViolatedRun | Remark> {
   let last = first;
   let isIndependent = true;
   let tolerates = scenario.tolerates ?? [];
@@ -48,7 +49,7 @@ export function* furtherViolations(
     if (later === null) return;
     last = later.violation;
     const own = isIndependent ? later : isolate(suite, scenario, first, last, budget);
-    yield own ?? `${last.property} is violated after ${first.property}, and may be its consequence`;
+    yield own ?? remark("violation/consequence", last.property, first.property);
   }
 }
 

@@ -1,5 +1,6 @@
 /** The steps that every attempt goes through, whichever search has made it. */
 
+import { remark } from "../checkers/remarks.ts";
 import {
   type BatchResult,
   type CampaignPlan,
@@ -155,7 +156,7 @@ export class Pipeline {
     if (end === "new" && !completesRuns) return stopAtViolation === true || strategy.isIncremental === true;
     if (!strategy.isIncremental) return false;
     if (violations < VIOLATIONS_MAX) return end === "unknown";
-    this.#batch.addRemark(`a group of ${strategy.noun}s ended early, after ${VIOLATIONS_MAX} violations`);
+    this.#batch.addRemark(remark("search/ended-early", strategy.noun, String(VIOLATIONS_MAX)));
     return true;
   }
 
@@ -198,7 +199,7 @@ export class Pipeline {
   /** Checks the other properties of a run that has violated one. */
   *#goOn({ run, scenario, violation }: FoundViolation): Steps<void> {
     for (const further of furtherViolations(this.#suite, scenario, violation)) {
-      if (typeof further === "string") this.#batch.addRemark(further);
+      if ("kind" in further) this.#batch.addRemark(further);
       else yield* this.#judge(further, { result: further.result }, { run, isFurther: true });
     }
   }

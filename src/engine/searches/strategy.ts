@@ -74,7 +74,7 @@ export interface AttemptOutcome {
   /** Set if the search has confirmed its verdict itself, and has ruled out known findings. It is the confirming run. */
   readonly confirmedBy?: RunResult;
   /** Further totals and results for reports. */
-  readonly notes?: Pick<RunTotals, "remarks" | "obligations" | "faultPoints" | "workloads">;
+  readonly notes?: Pick<RunTotals, "remarks" | "remarkKinds" | "obligations" | "faultPoints" | "workloads">;
   readonly details?: Partial<Pick<BatchResult, "known" | "searches" | "worlds" | "isFinal">>;
 }
 

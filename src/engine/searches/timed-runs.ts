@@ -1,12 +1,11 @@
 /** The searches that run one whole scenario in virtual time for each run number. */
 
+import { remark } from "../checkers/remarks.ts";
 import { scenarioOf } from "../harness/campaign/campaign.ts";
 import { notesOfPlan } from "../harness/campaign/fault-plan.ts";
 import { notesOfMissedTimers } from "../harness/suite/missed-timers.ts";
 import type { Scenario } from "../harness/suite/scenario.ts";
 import type { AttemptOutcome, Job, Strategy } from "./strategy.ts";
-
-const EXHAUSTED = "no workload works even without faults, so later runs may have been left out";
 
 /** Returns the scenario that the suite generates for the run number of a job. */
 export function generatedScenario({ plan, run, generate }: Job): Scenario {
@@ -39,7 +38,8 @@ export const faultPoints: Strategy = {
 function tryFaultPoint({ plan, run, generate, execute }: Job, scenario: Scenario): AttemptOutcome {
   const result = execute(scenario);
   const faultPlan = generate((suite) => suite.planFaults!(plan.seed, plan.profile, plan.given, run));
-  const notes = notesOfPlan(faultPlan, run, result);
-  if (!faultPlan.isExhausted || result.verdict.kind === "holds") return { result, notes };
-  return { result, notes: { ...notes, remarks: { ...notes.remarks, [EXHAUSTED]: 1 } }, details: { isFinal: true } };
+  if (!faultPlan.isExhausted || result.verdict.kind === "holds")
+    return { result, notes: notesOfPlan(faultPlan, run, result) };
+  const notes = notesOfPlan(faultPlan, run, result, [remark("workloads/exhausted")]);
+  return { result, notes, details: { isFinal: true } };
 }

@@ -2,6 +2,7 @@
 import type { ClusterTypes } from "../../../models/cluster/types.ts";
 import type { Machine } from "../../../models/kernel/index.ts";
 import type { ClusterProperty } from "../../../properties/cluster/cluster-property.ts";
+import { remark } from "../../engine/checkers/remarks.ts";
 import type { RealFields } from "../../engine/harness/edits/variant.ts";
 import { pluralize } from "../../engine/narration/numbers.ts";
 import { missingFixRemarks } from "../../programs/sandbox/go/fixes.ts";
@@ -21,6 +22,8 @@ export interface Replacement {
   readonly binary: string;
   /** Says for reports which components are real. */
   readonly text: string;
+  /** Names the real components in a few words, such as `the scheduler`. */
+  readonly subject: string;
   machine(this: void, config: ProgramConfig): unknown;
   /** Further properties. */
   readonly properties: readonly ClusterProperty[];
@@ -48,14 +51,18 @@ export function withRealComponents(models: ClusterSuite, build: RealBuild, real:
   };
   const skipped = suite.properties.filter(({ id, kind }) => !isFit(id) && kind !== "sometimes").map(({ id }) => id);
   const remarks = [
-    ...(skipped.length === 0
-      ? []
-      : [`these properties are not checked, because they read the data of a model: ${skipped.join(", ")}`]),
+    ...(skipped.length === 0 ? [] : [remark("properties/not-for-real", skipped, "they read the data of a model")]),
     ...missingFixRemarks(origin, missingFixes),
   ];
   return {
     ...suite,
-    campaign: `${real.text}; all other components are models. ${smallWorlds ? "Small worlds and the" : "The"} named scenarios and failures of the models are left out`,
+    campaign: [
+      remark(
+        "components/real",
+        real.subject,
+        `${real.text}; all other components are models. ${smallWorlds ? "Small worlds and the" : "The"} named scenarios and failures of the models are left out`,
+      ),
+    ],
     leftOut: skipped.length === 0 ? [] : [`${pluralize(skipped.length, "property", "properties")} of the model`],
     system,
     binaries: { [real.binary]: program.hash },
@@ -71,7 +78,7 @@ export function withRealComponents(models: ClusterSuite, build: RealBuild, real:
       ...([...scenario.workload, ...scenario.faults].some(
         ({ on }) => on?.effect === "note" && real.replaces(on.detail ?? ""),
       )
-        ? ["a trigger waits for a rule of a replaced model, which the real code does not report"]
+        ? [remark("scenario/replaced-rule")]
         : []),
       ...remarks,
     ],

@@ -1,6 +1,7 @@
 import * as Schema from "effect/Schema";
 import type { ClusterTypes } from "../../../models/cluster/types.ts";
 import { wallOf } from "../../../models/machinery/time.ts";
+import { remark } from "../../engine/checkers/remarks.ts";
 import { requestId } from "../../engine/harness/run/run.ts";
 import { fc } from "../../engine/harness/suite/fast-check.ts";
 import { FaultSchema, type Scenario } from "../../engine/harness/suite/scenario.ts";
@@ -148,7 +149,11 @@ export const servedSuite: Suite<ServedTypes, ClusterSpec, ServedEvent, ServedSce
     workload.flatMap((one) =>
       one.kind === "struck"
         ? [
-            `the Fault ${one.name} took effect after ${formatSeconds(one.atMs / 1000)}: ${one.fault} ${JSON.stringify(one.fields)}`,
+            remark(
+              "fault/served",
+              one.name,
+              `after ${formatSeconds(one.atMs / 1000)}: ${one.fault} ${JSON.stringify(one.fields)}`,
+            ),
           ]
         : [],
     ),

@@ -9,6 +9,7 @@ import { linearizable } from "../../api/invariants/linearizable.ts";
 import { monitorCondition, type RunningProcess } from "../../api/properties.ts";
 import { registerModel } from "../../engine/checkers/models/register.ts";
 import type { MonitorContext, Property } from "../../engine/checkers/property.ts";
+import { type Remark, remark } from "../../engine/checkers/remarks.ts";
 import { fc } from "../../engine/harness/suite/fast-check.ts";
 import { truncate } from "../../engine/narration/text.ts";
 import type { HttpAnswer, HttpRequest, ProgramTypes } from "../sandbox/node/machine.ts";
@@ -33,8 +34,6 @@ const USUAL_REFUSAL = /\b(not|no) (the |a )?leader\b/i;
 const TIMEOUT_MS = 2500;
 /** How long a run waits after the faults for the first read that returns a value. */
 const FIRST_VALUE_US = 30_000_000;
-const SILENT_HOSTS = "some hosts answer no read after the faults, so their data is not checked";
-const STALE_READS = "reads during the faults are not checked, because keyValue.linearizable is false";
 
 /** @throws Error if the write has no value */
 export function keyValueOptions(api: KeyValueApi) {
@@ -59,7 +58,7 @@ export function keyValueOptions(api: KeyValueApi) {
       await sendToSome(client, () => read, answers.isRead);
     }),
     properties: [
-      lastWriteSurvives(answers, isLinearizable ? [] : [STALE_READS]),
+      lastWriteSurvives(answers, isLinearizable ? [] : [remark("reads/unchecked")]),
       ...(isLinearizable ? [linearizableReads(answers)] : []),
     ],
   };
@@ -149,7 +148,7 @@ function linearizableReads(answers: Answers): Property<ProgramTypes> {
 }
 
 /** After the faults, all hosts that answer reads have one value, and no acknowledged write has begun after its own. */
-function lastWriteSurvives(answers: Answers, remarks: readonly string[]): Property<ProgramTypes> {
+function lastWriteSurvives(answers: Answers, remarks: readonly Remark[]): Property<ProgramTypes> {
   const id = "last write survives";
   return {
     id,
@@ -181,7 +180,7 @@ function lastWriteSurvives(answers: Answers, remarks: readonly string[]): Proper
       return {
         ...monitor,
         isWaiting: () => unread !== null && context.now() - unread.sinceUs < FIRST_VALUE_US,
-        remarks: () => (hasSilentHost ? [...remarks, SILENT_HOSTS] : remarks),
+        remarks: () => (hasSilentHost ? [...remarks, remark("hosts/silent")] : remarks),
         atEnd: () =>
           unread !== null &&
           context.undecided(

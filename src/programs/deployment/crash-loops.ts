@@ -1,5 +1,6 @@
 import type { Micros, ProcessId } from "../../../models/kernel/index.ts";
 import type { Property } from "../../engine/checkers/property.ts";
+import { remark } from "../../engine/checkers/remarks.ts";
 import { truncate, truncateMiddle } from "../../engine/narration/text.ts";
 import type { ProcessView } from "../../engine/simulator/system.ts";
 import { exitMessageOf } from "../program-output.ts";
@@ -79,9 +80,7 @@ export function noCrashLoop(isRestarted: (exitCode: number) => boolean): Propert
         },
         // Replace numbers, so that runs with the same error are counted together.
         remarks: () =>
-          [...uncaught].map(
-            (line) => `mayExit allows that a program ended with "${truncateMiddle(line.replace(/\d+/g, "N"), 160)}"`,
-          ),
+          [...uncaught].map((line) => remark("program/exited", truncateMiddle(line.replace(/\d+/g, "N"), 160))),
       };
     },
   };

@@ -4,6 +4,7 @@ import { type FaultScope, requestsAndFaults } from "../../api/faults.ts";
 import { anyLongRun, anyWaitMs, type GivenPhases, type LongRun, PROGRAM_LIMITS } from "../../api/generator/plan.ts";
 import type { Observation, Platform } from "../../api/generator/platform.ts";
 import { variationsFor, variationsOfRun, withVariations } from "../../api/kernel-variations.ts";
+import { type Remark, remark } from "../../engine/checkers/remarks.ts";
 import { type Arbitrary, fc } from "../../engine/harness/suite/fast-check.ts";
 import type { Profile } from "../../engine/harness/suite/suite.ts";
 import { formatMicros } from "../../engine/narration/text.ts";
@@ -24,12 +25,12 @@ import { TimingObserver } from "./observer.ts";
  * The remark that warns the user that faults may be too short for some of the programs' timeouts. Faults are fitted
  * only to the durations that a fault-free run reveals.
  */
-function remarkOnUnseen({ chaosMs }: GivenPhases): string {
+function remarkOnUnseen({ chaosMs }: GivenPhases): Remark {
   const advice =
     chaosMs === undefined
       ? "set chaosMs for long ones"
       : `chaosMs (${formatMicros(chaosMs * 1000)}) must be several times their length`;
-  return `faults may be too short to outlast deadlines in memory or files, or timers that start after a fault; ${advice}`;
+  return remark("timers/unseen", "", advice);
 }
 
 /**

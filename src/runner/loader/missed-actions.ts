@@ -1,4 +1,6 @@
 /** Keeps a scenario file from passing silently if its faults or operations do not happen. */
+
+import { remark, withRemarks } from "../../engine/checkers/remarks.ts";
 import type { MissedAction, RunResult } from "../../engine/harness/run/run.ts";
 import type { Scenario } from "../../engine/harness/suite/scenario.ts";
 import { didYouMean } from "../../engine/narration/nearest.ts";
@@ -13,7 +15,7 @@ const SHOWN_MAX = 3;
  * of the counterexample was injected.
  */
 export function withMissedActions(entry: CorpusEntry | null, result: RunResult): RunResult {
-  const { verdict, missed, remarks = [] } = result;
+  const { verdict, missed } = result;
   if (entry?.kind !== "scenario" || entry.inSearchCorpus === true) return result;
   if (verdict.kind !== "holds" || missed === undefined) return result;
   const known = [...entry.suite.rules, ...Object.keys(result.coverage)];
@@ -26,7 +28,7 @@ export function withMissedActions(entry: CorpusEntry | null, result: RunResult):
       ...result,
       verdict: { kind: "unknown", reason: `${text}. If that is intended, set expect.mayMiss: true` },
     };
-  return { ...result, remarks: [...remarks, `in ${entryName(entry)}, ${text}`] };
+  return withRemarks(result, [remark("scenario/missed-actions", entryName(entry), text)]);
 }
 
 /** Whether a person wrote a scenario, and has not allowed missed actions. seatrial writes whole scenarios as JSON. */

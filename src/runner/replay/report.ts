@@ -1,8 +1,9 @@
 import { limitsOf } from "../../engine/checkers/decide.ts";
+import { remarkLinesOfRun } from "../../engine/checkers/remark-lines.ts";
 import type { Finding } from "../../engine/harness/edits/known-findings.ts";
 import { describeAffected } from "../../engine/harness/edits/known-findings.ts";
 import type { Failure } from "../../engine/harness/results/failure.ts";
-import { applicableProperties, remarksOnComponent } from "../../engine/harness/run/applicable-properties.ts";
+import { applicableProperties } from "../../engine/harness/run/applicable-properties.ts";
 import { isConditionError, isContractError, type RunError } from "../../engine/harness/run/condition-error.ts";
 import { distinctExemptions, type RunResult, type Violation } from "../../engine/harness/run/run.ts";
 import type { Scenario } from "../../engine/harness/suite/scenario.ts";
@@ -238,9 +239,8 @@ export function runSummaryLines(replayed: ReplayedRun, isVerbose = false): strin
     `  ${pluralize(events, "event")}, ${formatSeconds(virtualUs / 1e6)} of virtual time; faults: ${faults.length === 0 ? "none" : faults.join(", ")}; hash ${hash}`,
   ];
   if (isVerbose) text.push(...detailLines(result, width));
-  const lists = isVerbose ? [] : remarksOnComponent(replayed.suite, replayed.scenario);
-  for (const remark of result.remarks ?? [])
-    if (!lists.includes(remark)) text.push(wrapText(`Note: ${printable(remark)}.`, width, "  "));
+  for (const line of remarkLinesOfRun(replayed.suite, result, isVerbose))
+    text.push(wrapText(`Note: ${line}`, width, "  "));
   if (failure !== null && replayed.variation === undefined) text.push(...compare(failure, result, replayed));
   text.push(...variationLines(replayed, result));
   const mismatch = mismatchIn(replayed, result);

@@ -1,9 +1,10 @@
 /** Decides whether the bug of a saved failure is gone, after the failure's own run has held. */
 
+import { type Remark, remark, withoutRemarks, withRemarks } from "../../engine/checkers/remarks.ts";
 import { describeChangedInputs } from "../../engine/harness/campaign/changed-inputs.ts";
 import { StaleNameFinder } from "../../engine/harness/campaign/stale-names.ts";
 import { runAudited } from "../../engine/harness/run/audit.ts";
-import { type RunResult, SKIPPED_EVENTS } from "../../engine/harness/run/run.ts";
+import type { RunResult } from "../../engine/harness/run/run.ts";
 import { nearbyRunCount, runNearby } from "../../engine/harness/shrinking/nearby.ts";
 import type { Scenario } from "../../engine/harness/suite/scenario.ts";
 import type { AnySuite } from "../../engine/harness/suite/suite.ts";
@@ -59,7 +60,7 @@ export function* recheckSteps(
       `it is a regression test of ${property}, and the suite no longer has that property. Change expect.regressionOf, or delete the file`,
     );
   const names = new StaleNameFinder(suite, scenario);
-  const remarks = new Set(own.remarks);
+  const remarks: Remark[] = [];
   let undecidedRuns = 0;
   for (let made = 1; made <= variations; made++) {
     const { scenario: failing, result } = runNearby(names.suite, scenario, own, made - 1);
@@ -76,7 +77,7 @@ export function* recheckSteps(
         failing: suite.inputs?.record(suite, failing, violated) ?? failing,
         result: runAudited(suite, failing),
       };
-    else remarks.add(`a variation of a saved failure of ${property} violates ${violated} instead`);
+    else remarks.push(remark("variation/other-violation", violated, String(property)));
   }
   const changed = describeChangedInputs(suite, scenario, variations);
   if (changed !== null) return undecided(variations, changed);
@@ -91,7 +92,6 @@ export function* recheckSteps(
     );
   }
   // A fix normally makes some events of a script impossible, and the variations have made up for that.
-  if (variations > 0) remarks.delete(SKIPPED_EVENTS);
-  const { remarks: _remarks, ...rest } = own;
-  return { variations, failing: null, result: { ...rest, ...(remarks.size > 0 && { remarks: [...remarks] }) } };
+  const result = variations > 0 ? withoutRemarks(own, "script/skipped-events") : own;
+  return { variations, failing: null, result: withRemarks(result, remarks) };
 }

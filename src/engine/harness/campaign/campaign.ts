@@ -1,3 +1,4 @@
+import { type RemarkKinds, remarkCountsOf } from "../../checkers/remarks.ts";
 import type { Search, WorldSearch } from "../../explorer/types.ts";
 import { addCounts, sumBy } from "../../simulator/collections.ts";
 import { mergeScenarioPart } from "../edits/bugs.ts";
@@ -100,6 +101,8 @@ export interface RunTotals {
   clients?: ClientTally | undefined;
   /** For each remark (a sentence shown beside the verdict), the number of runs that produced it. */
   remarks?: Record<string, number> | undefined;
+  /** The kinds and subjects of those sentences. */
+  remarkKinds?: RemarkKinds | undefined;
   /** The obligations that attempts have declared, and how often they have met each. */
   obligations?: Record<string, number> | undefined;
   /**
@@ -382,8 +385,7 @@ export function addRun(sums: RunTotals, result: RunResult, run?: number): void {
   addCounts(sums.struck, result.faultCounts ?? result.struck);
   addCoverage(sums, result, run);
   for (const { reason } of distinctExemptions(result)) addCounts(sums.exemptObjects, { [reason]: 1 });
-  const remarks = result.remarks && Object.fromEntries(result.remarks.map((remark) => [remark, 1]));
-  addNotes(sums, { clients: result.clients, remarks, obligations: result.obligations });
+  addNotes(sums, { clients: result.clients, ...remarkCountsOf(result), obligations: result.obligations });
   if (result.excuse === null) return;
   sums.excused++;
   const exemption = normalizeMessage(result.excuse);
@@ -424,12 +426,13 @@ export function addNotes(
   to: RunTotals,
   from: Pick<
     RunTotals,
-    "clients" | "remarks" | "obligations" | "faultPoints" | "workloads" | "bySearch" | "changeTally"
+    "clients" | "remarks" | "remarkKinds" | "obligations" | "faultPoints" | "workloads" | "bySearch" | "changeTally"
   >,
 ): void {
   if (from.changeTally !== undefined) to.changeTally = addChangeTallies(to.changeTally, from.changeTally);
   if (from.bySearch !== undefined) to.bySearch = addSearchRows(to.bySearch ?? [], from.bySearch);
   if (from.clients !== undefined) to.clients = addTallies(to.clients, from.clients);
+  if (from.remarkKinds !== undefined) to.remarkKinds = Object.assign(to.remarkKinds ?? {}, from.remarkKinds);
   for (const table of ["remarks", "obligations", "faultPoints", "workloads"] as const) {
     const counts = from[table];
     if (counts === undefined) continue;

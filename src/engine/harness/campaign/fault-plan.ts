@@ -1,4 +1,6 @@
 /** Counts and describes the fault points that a campaign has tried. */
+
+import { type Remark, remarkCountsOf, remarkFieldsOf } from "../../checkers/remarks.ts";
 import { formatCount, pluralize } from "../../narration/numbers.ts";
 import { joinNames } from "../../narration/text.ts";
 import { groupBy } from "../../simulator/collections.ts";
@@ -12,8 +14,10 @@ const UNTRIED_SHOWN = 3;
 /**
  * Returns the fault points, workloads, remarks and obligations that one run adds to the campaign's totals. A fault
  * point counts as tried if its faults were injected, the run was decided, and no liveness exemption got in the way.
+ *
+ * @param more the remarks to count beside those of the plan
  */
-export function notesOfPlan(plan: FaultPlan, run: number, result: RunResult) {
+export function notesOfPlan(plan: FaultPlan, run: number, result: RunResult, more: readonly Remark[] = []) {
   const own = plan.runAt(run);
   const isChecked = result.verdict.kind !== "unknown" && obstacleOf(result) === null;
   const tried = (point: FaultPlan["points"][number]) =>
@@ -26,7 +30,7 @@ export function notesOfPlan(plan: FaultPlan, run: number, result: RunResult) {
     faultPoints: Object.fromEntries(plan.points.map((point) => [point.name, tried(point) ? 1 : 0])),
     ...(plan.workloads !== undefined && { workloads: plan.workloads }),
     ...(plan.obligations !== undefined && { obligations: plan.obligations }),
-    ...(plan.remarks.length > 0 && { remarks: Object.fromEntries(plan.remarks.map((remark) => [remark, 1])) }),
+    ...remarkCountsOf(remarkFieldsOf([...plan.remarks, ...more])),
   };
 }
 

@@ -1,4 +1,5 @@
 import * as Schema from "effect/Schema";
+import { RemarkKindsSchema, StoredRemarkSchema } from "../../checkers/remarks.ts";
 import { BoundsSchema, SearchSchema, WorldSearchSchema } from "../../explorer/types.ts";
 import { described, optional, withDefault } from "../../simulator/schema.ts";
 import { AttemptAddressSchema, SearchRowSchema } from "../campaign/search-rows.ts";
@@ -209,6 +210,7 @@ const PROGRAM_FIELDS = {
   ),
   clients: optional(ClientTallySchema, "For a program: what its clients and probes were told."),
   campaign: optional(Schema.String, "For an operator: a sentence that says which kind of campaign ran."),
+  campaignRemarks: optional(Schema.Array(StoredRemarkSchema), "The kinds and subjects of the sentences in `campaign`."),
   faultPoints: optional(
     CountsByName,
     "For an operator: how many runs tried each fault point. 0 is a gap in the campaign.",
@@ -259,6 +261,10 @@ export const SuiteResultSchema = Schema.Struct({
     "The obligations that the suite, its searches and its properties declare, as `ID SUBJECT`, with the counts of their attempts. The verdict adds the counts in the other fields, such as `faults`.",
   ),
   remarks: optional(CountsByName, "Limits of the verdict, and how many runs each concerns."),
+  remarkKinds: optional(
+    RemarkKindsSchema,
+    "The kind and the subject of each sentence in `remarks`. The sentences of your own code have none.",
+  ),
   ...SUBJECT_FIELDS,
   ...PLAN_FIELDS,
   ...EFFORT_FIELDS,

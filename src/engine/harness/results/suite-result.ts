@@ -1,4 +1,5 @@
 import { joinCounts, unmetCounts } from "../../checkers/obligations.ts";
+import { sentenceOf, storedFormOf } from "../../checkers/remarks.ts";
 import { sortedByKey } from "../../simulator/collections.ts";
 import { FAULT_KINDS } from "../../simulator/faults.ts";
 import {
@@ -96,7 +97,10 @@ export function suiteResultOf(
     exemptObjects: sortedByKey(sums.exemptObjects),
     ...(suite.engines !== undefined && { engines: suite.engines }),
     ...(suite.binaries !== undefined && { binaries: suite.binaries }),
-    ...(suite.campaign !== undefined && { campaign: suite.campaign }),
+    ...(suite.campaign !== undefined && {
+      campaign: suite.campaign.map(sentenceOf).join(". "),
+      campaignRemarks: suite.campaign.map(storedFormOf),
+    }),
     ...notesOf(sums),
     ...(tally.worlds.length > 0 && { smallWorlds: tally.worlds }),
     ...(plan.verification && { verification: verificationOf(plan.verification, tally) }),
@@ -144,15 +148,20 @@ function verificationOf(
 export function notesOf({
   clients,
   remarks,
+  remarkKinds,
   obligations = {},
   faultPoints,
   workloads,
   bySearch,
-}: RunTotals): Pick<SuiteResult, "clients" | "remarks" | "faultPoints" | "workloads" | "searches" | "obligations"> {
+}: RunTotals): Pick<
+  SuiteResult,
+  "clients" | "remarks" | "remarkKinds" | "faultPoints" | "workloads" | "searches" | "obligations"
+> {
   return {
     ...searchFieldsOf(bySearch),
     ...(clients !== undefined && { clients: withoutIdleSample(clients) }),
     ...(remarks !== undefined && { remarks: sortedByKey(remarks) }),
+    ...(remarkKinds !== undefined && { remarkKinds: sortedByKey(remarkKinds) }),
     ...(Object.keys(obligations).length > 0 && { obligations }),
     ...releasedFieldsOf(obligations),
     ...(faultPoints !== undefined && { faultPoints }),

@@ -1,4 +1,4 @@
-import { printable } from "../../narration/text.ts";
+import { type Remark, remark } from "../../checkers/remarks.ts";
 import type { Scenario } from "../suite/scenario.ts";
 import type { AnySuite } from "../suite/suite.ts";
 
@@ -11,14 +11,14 @@ export function applicableProperties(suite: PropertiesOfSuite, scenario: Scenari
 }
 
 /** Returns the remark that names the properties of a component run. Any other scenario has no such remark. */
-export function remarksOnComponent(suite: PropertiesOfSuite, scenario: Scenario): readonly string[] {
+export function remarksOnComponent(suite: PropertiesOfSuite, scenario: Scenario): readonly Remark[] {
   if (suite.propertiesOf?.(scenario) === undefined) return [];
   const ids = applicableProperties(suite, scenario).map(({ id }) => id);
   const checked =
     ids.length === 0 ? "no property of this suite applies" : `only these properties apply: ${ids.join(", ")}`;
-  return [`one component runs alone on the objects of the scenario, and ${checked}`];
+  return [remark("component/alone", "", checked)];
 }
 
-export function remarksOnTolerated({ tolerates = [] }: Scenario): readonly string[] {
-  return tolerates.length === 0 ? [] : [`the scenario tolerates violations of ${printable(tolerates.join(", "))}`];
+export function remarksOnTolerated({ tolerates = [] }: Scenario): readonly Remark[] {
+  return tolerates.length === 0 ? [] : [remark("property/tolerated", tolerates)];
 }

@@ -1,5 +1,6 @@
 /** The second phase of a run, in which the scenario's faults and operations happen, by their times or by a script. */
 import type { MachineTypes, Micros } from "../../../../models/kernel/index.ts";
+import { type Remark, remark } from "../../checkers/remarks.ts";
 import type { Agenda } from "../../simulator/agenda.ts";
 import { armFaultPoint, type FaultInjector } from "../../simulator/faults.ts";
 import type { WorldEvent } from "../../simulator/process.ts";
@@ -14,9 +15,6 @@ import type { Monitors } from "./monitors.ts";
 import type { MissedAction } from "./run-result.ts";
 import { agendaOf } from "./schedules.ts";
 
-export const SKIPPED_EVENTS =
-  "a script has events that were impossible and were skipped, so it may not test what it once did";
-const NO_HEAL = "a script ends without a heal, so liveness was not checked in it";
 const TOO_MANY_MESSAGES = `the script was not played to its end: more than ${IN_FLIGHT_MAX} messages were in flight`;
 
 export class FaultPhase<T extends MachineTypes> {
@@ -80,9 +78,12 @@ export class FaultPhase<T extends MachineTypes> {
   }
 
   /** Says what a script has left untested. */
-  remarks(monitors: Monitors<T>): readonly string[] {
+  remarks(monitors: Monitors<T>): readonly Remark[] {
     if (this.#player === null) return [];
-    return [...(this.#player.hasSkipped ? [SKIPPED_EVENTS] : []), ...(monitors.skipsLiveness() ? [NO_HEAL] : [])];
+    return [
+      ...(this.#player.hasSkipped ? [remark("script/skipped-events")] : []),
+      ...(monitors.skipsLiveness() ? [remark("script/no-heal")] : []),
+    ];
   }
 
   /** Returns the faults and operations that have not happened. */

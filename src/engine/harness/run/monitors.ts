@@ -2,6 +2,7 @@
 import type { MachineTypes } from "../../../../models/kernel/index.ts";
 import { joinCounts, type ObligationCounts } from "../../checkers/obligations.ts";
 import { type Evidence, type Monitor, obligationsOf, type Property } from "../../checkers/property.ts";
+import { type Remark, remark } from "../../checkers/remarks.ts";
 import type { Observer } from "../../simulator/system.ts";
 import { noticeEvent } from "../../simulator/trace.ts";
 import type { World } from "../../simulator/world.ts";
@@ -159,11 +160,11 @@ export class Monitors<T extends MachineTypes> {
     return reason;
   }
 
-  remarks(): readonly string[] {
-    const remarks: string[] = [];
+  remarks(): readonly (Remark | string)[] {
+    const remarks: (Remark | string)[] = [];
     for (const { monitor } of this.#all) if (monitor.remarks) remarks.push(...(monitor.remarks() ?? []));
     const slowness = this.slowness();
-    if (slowness !== null) remarks.push(`runs are slow, because ${slowness}`);
+    if (slowness !== null) remarks.push(remark("runs/slow", slowness));
     return remarks;
   }
 

@@ -1,6 +1,7 @@
 import type { Draft, MachineTypes, Micros } from "../../../../models/kernel/index.ts";
 import { countsBySubject, type ObligationCounts } from "../../checkers/obligations.ts";
 import type { Evidence, Exemption } from "../../checkers/property.ts";
+import { type Remark, type RemarkKinds, remarkFieldsOf } from "../../checkers/remarks.ts";
 import type { World } from "../../simulator/world.ts";
 import type { ClientTally } from "../suite/client-tally.ts";
 
@@ -66,6 +67,8 @@ export interface RunResult {
   readonly clients?: ClientTally;
   /** Sentences to show beside the verdict, without duplicates. Absent if there are none. */
   readonly remarks?: readonly string[];
+  /** The kind and the subject of each of those sentences, except the plain sentences of hooks. */
+  readonly remarkKinds?: RemarkKinds;
   /** The obligations of the properties, and how often this run has met each. */
   readonly obligations?: ObligationCounts | undefined;
   /** Signs that a property may check nothing, each with 1 if this run refutes it. */
@@ -84,7 +87,7 @@ interface Findings extends Pick<RunResult, "verdict" | "choices"> {
   readonly exemptObjects: readonly ExemptObject[];
   readonly missed: readonly MissedAction[];
   readonly clients: ClientTally | undefined;
-  readonly remarks: readonly string[];
+  readonly remarks: readonly (Remark | string)[];
   readonly obligations: ObligationCounts | undefined;
 }
 
@@ -109,7 +112,7 @@ export function resultOf<T extends MachineTypes>(world: World<T>, findings: Find
   if (exemptObjects.length > 0) result.exemptObjects = exemptObjects;
   if (missed.length > 0) result.missed = missed;
   if (clients !== undefined) result.clients = clients;
-  if (remarks.length > 0) result.remarks = [...new Set(remarks)];
+  if (remarks.length > 0) Object.assign(result, remarkFieldsOf(remarks));
   if (obligations !== undefined) {
     result.obligations = obligations;
     const doubts = countsBySubject(obligations, "property/undoubted");

@@ -19,7 +19,6 @@ import { Monitors } from "./monitors.ts";
 import { type RunResult, resultOf } from "./run-result.ts";
 import { bootAll, prepareProcesses } from "./start-up.ts";
 
-export { SKIPPED_EVENTS } from "./fault-phase.ts";
 export type { ExemptObject, MissedAction, RunResult, Verdict, Violation } from "./run-result.ts";
 export { distinctExemptions, obstacleOf } from "./run-result.ts";
 export type { Variation };

@@ -2,6 +2,7 @@
 
 import * as Schema from "effect/Schema";
 import { countOf, type ObligationCounts } from "../../checkers/obligations.ts";
+import { type Remark, remark } from "../../checkers/remarks.ts";
 import { formatCount } from "../../narration/numbers.ts";
 import { addCounts, compareText, sortedByKey } from "../../simulator/collections.ts";
 import { described, optional } from "../../simulator/schema.ts";
@@ -119,30 +120,34 @@ export function describeCounts(counts: Readonly<Record<string, number>>): string
 }
 
 /**
- * Returns a warning that names the routes whose requests all failed, because the code behind them may never have run.
+ * Returns a remark that names the routes whose requests all failed, because the code behind them may never have run.
  * Returns null if there are none.
  */
-export function failedRoutesCaveat({ routes = {} }: ClientTally): string | null {
+export function failedRoutesRemark({ routes = {} }: ClientTally): Remark | null {
   const failed = Object.entries(routes)
     .filter(([, counts]) => hasOnlyFailures(counts) && totalOf(counts) >= RESPONSES_MIN)
     .sort((a, b) => totalOf(b[1]) - totalOf(a[1]) || compareText(a[0], b[0]));
   if (failed.length === 0) return null;
   const named = failed.slice(0, ROUTES_NAMED).map(([route, counts]) => `${route} (${describeCounts(counts)})`);
   const more = failed.length > ROUTES_NAMED ? ` and ${failed.length - ROUTES_NAMED} more` : "";
-  return `${named.join(", ")}${more} never succeeded`;
+  return remark(
+    "routes/failed",
+    failed.map(([route]) => route),
+    named.join(", ") + more,
+  );
 }
 
 /**
- * Returns a warning if most responses are server errors that no fault explains, because such runs exercise little of
+ * Returns a remark if most responses are server errors that no fault explains, because such runs exercise little of
  * the program. Otherwise returns null.
  */
-export function serverErrorCaveat({ answers = {}, beforeFaults }: ClientTally): string | null {
+export function serverErrorRemark({ answers = {}, beforeFaults }: ClientTally): Remark | null {
   const counts = beforeFaults ?? answers;
   const countFrom = (least: number) =>
     Object.entries(counts).reduce((sum, [label, count]) => sum + (Number(label) >= least ? count : 0), 0);
   if (2 * countFrom(500) <= countFrom(0)) return null;
   const when = beforeFaults === undefined ? "" : " even before any fault";
-  return `most responses had a status of 500 or above${when} (${describeCounts(counts)})`;
+  return remark("responses/server-errors", "", `${when} (${describeCounts(counts)})`);
 }
 
 /** Counts the obligations of a program's clients. The subjects describe the responses. */

@@ -1,5 +1,6 @@
 import { countOf } from "../../checkers/obligations.ts";
-import { formatMicros, joinNames, printable } from "../../narration/text.ts";
+import { type Remark, remark, remarkCountsOf, remarkFieldsOf } from "../../checkers/remarks.ts";
+import { formatMicros, printable } from "../../narration/text.ts";
 import { groupBy } from "../../simulator/collections.ts";
 
 /** A timer or deadline of the system under test that is too long for the generated runs. */
@@ -11,21 +12,21 @@ export interface MissedTimer {
   readonly limit: "cost" | "chaosMs" | "settleMs";
 }
 
-const SENTENCES: Readonly<Record<MissedTimer["limit"], (timers: string) => string>> = {
-  cost: (timers) => `no fault outlasts ${timers}. A longer chaosMs makes room for that`,
-  chaosMs: (timers) => `no fault outlasts ${timers}, because chaosMs is too short`,
-  settleMs: (timers) => `runs do not wait for ${timers} after the faults, because settleMs is too short`,
+const KINDS: Readonly<Record<MissedTimer["limit"], Remark["kind"]>> = {
+  cost: "timers/too-costly",
+  chaosMs: "timers/beyond-faults",
+  settleMs: "timers/beyond-settling",
 };
 
 /** Returns what one generated run adds to a campaign's totals: the part that a pass lacks, and remarks with the details. */
 export function notesOfMissedTimers(timers: readonly MissedTimer[]) {
   if (timers.length === 0) return {};
   const remarks = [...groupBy(timers, ({ limit }) => limit).values()].map((group) =>
-    SENTENCES[group[0]!.limit](joinNames(group.map(describe), 4)),
+    remark(KINDS[group[0]!.limit], group.map(describe)),
   );
   return {
     obligations: countOf("part/included", "the longest timers"),
-    remarks: Object.fromEntries(remarks.map((text) => [text, 1])),
+    ...remarkCountsOf(remarkFieldsOf(remarks)),
   };
 }
 

@@ -1,5 +1,6 @@
 import type { MachineTypes, ProcessId } from "../../../../models/kernel/index.ts";
 import type { ObligationCounts } from "../../checkers/obligations.ts";
+import type { Remark } from "../../checkers/remarks.ts";
 import type { Narrator } from "../../narration/narrator.ts";
 import type { OverviewRecorder } from "../../narration/overview.ts";
 import type { Fault } from "../../simulator/faults.ts";
@@ -46,12 +47,9 @@ export interface ReportHooks<T extends MachineTypes, S> {
   /** @internal Creates the recorders of the tables that precede the story of a violation. */
   overviews?(): readonly OverviewRecorder<T>[];
   /** Returns sentences to show beside the verdict, about what this run, or every generated run, cannot cover. */
-  remarks?(scenario: S): readonly string[];
-  /**
-   * @internal A sentence about the kind of campaign, for a suite that has several kinds. Reports show it beside the
-   * verdict.
-   */
-  readonly campaign?: string;
+  remarks?(scenario: S): readonly (Remark | string)[];
+  /** @internal Remarks about the whole campaign, such as its kind, for a suite that has several kinds. */
+  readonly campaign?: readonly Remark[];
   /**
    * @internal Counts what the suite tries, by plural nouns such as `processes`. A lower count fails against a baseline.
    */

@@ -1,6 +1,7 @@
 import type { MachineTypes } from "../../../../models/kernel/index.ts";
 import type { ObligationCounts } from "../../checkers/obligations.ts";
 import type { Evidence } from "../../checkers/property.ts";
+import type { Remark } from "../../checkers/remarks.ts";
 import type { Observer, System } from "../../simulator/system.ts";
 import type { World } from "../../simulator/world.ts";
 import type { ClientTally } from "./client-tally.ts";
@@ -89,7 +90,7 @@ export interface RunClients<T extends MachineTypes> extends Observer<T> {
   /** Describes the faults that have been injected so far, for the entry of a violation. Null if there are none. */
   injectedFaults?(): string | null;
   /** Returns sentences to show beside the verdict. Called once, at the end of the run. */
-  remarks?(): readonly string[];
+  remarks?(): readonly (Remark | string)[];
   /** Returns how often the workload has met each of its obligations. Called once, at the end of the run. */
   obligations?(): ObligationCounts | undefined;
 }

@@ -1,5 +1,6 @@
 import type { MachineTypes, ProcessId } from "../../../../models/kernel/index.ts";
 import type { ObligationCounts } from "../../checkers/obligations.ts";
+import type { Remark } from "../../checkers/remarks.ts";
 import type { Bounds, Exploration } from "../../explorer/types.ts";
 import type { Screening } from "../../rounds/environment.ts";
 import type { Fault } from "../../simulator/faults.ts";
@@ -60,7 +61,7 @@ export interface FaultPlan<S = Scenario> {
   /**
    * Sentences to show beside the verdict, about behaviour of the system under test at which this plan injects no fault.
    */
-  readonly remarks: readonly string[];
+  readonly remarks: readonly (Remark | string)[];
   /** The things that the runs planned so far must do for a pass, each with a count of 0. */
   readonly obligations?: ObligationCounts;
   /**

@@ -1,118 +1,185 @@
-/** The remarks that reports print beside a verdict. They explain it, and never change it. */
+/** Collects the remarks that reports print beside the verdict of a campaign. They explain it, and never change it. */
 
 import { reasonOf, type UnmetObligation } from "../../checkers/decide.ts";
+import { briefLinesOf, fullLinesOf, inSuite } from "../../checkers/remark-lines.ts";
+import { type Remark, readRemark, readRemarks, remark, sentenceOf, type WordedRemark } from "../../checkers/remarks.ts";
 import { pluralize } from "../../narration/numbers.ts";
 import { joinNames } from "../../narration/text.ts";
+import { groupBy } from "../../simulator/collections.ts";
 import { describeUnreached, describeUntried } from "../campaign/fault-plan.ts";
 import type { CampaignResult, SuiteResult } from "../results/result.ts";
 import { sideSearchesOf } from "../results/search-results.ts";
-import { describeCounts, failedRoutesCaveat, hasOnlyFailures, serverErrorCaveat } from "../suite/client-tally.ts";
+import { describeCounts, failedRoutesRemark, hasOnlyFailures, serverErrorRemark } from "../suite/client-tally.ts";
 import { isLivenessUnchecked } from "./counters.ts";
 import { decideSuite } from "./decisions.ts";
 import { preexistingCaveat } from "./preexisting.ts";
 import { describeUnfinished, isVerification, verificationCaveats, worldCaveats } from "./verification.ts";
 
-/** The maximum number of remarks that reports show per suite, most frequent first. The result file has all of them. */
-const REMARKS_MAX = 5;
+/** The most sentences of one kind that reports show for the runs of a suite. The result file has all of them. */
+const SENTENCES_MAX = 5;
+
+/** The sentences of these kinds are printed without the name of their suite. */
+const WITHOUT_SUITE: readonly Remark["kind"][] = ["violation/preexisting", "situation/unreached", "property/idle"];
 
 /**
- * Returns the caveats of a verdict: limitations that do not change it, but that reports print beside it.
+ * Returns the caveats of a verdict: limitations that do not change it, but that reports print beside it. Their number
+ * and their length are bounded.
  *
- * @param isBrief whether to leave out bounds, exemptions, lists of properties, and whatever the verdict line says
+ * @param isBrief whether to return one short line for each kind that the ordinary screen shows, instead of sentences
  */
 export function caveatsOf(result: CampaignResult, isBrief = false): readonly string[] {
-  const { shard, stoppedBy, suites } = result;
-  const caveats: string[] = [];
-  const details = isBrief ? [] : caveats;
-  if (shard.of > 1)
-    caveats.push(`This is part ${shard.index + 1} of ${shard.of}. Add up all parts with report --exit-code.`);
-  if (stoppedBy === "time" && !isVerification(result))
-    caveats.push("Stopped when the time was up. The number of runs depends on this machine.");
-  if (stoppedBy === "bail" && !isVerification(result)) caveats.push("Stopped at the first violation (--bail).");
-  for (const suite of suites) {
-    const preexisting = preexistingCaveat(suite, result);
-    if (preexisting !== null) caveats.push(preexisting);
-    const { unmet } = decideSuite(suite, result);
-    const limits = unmet.filter(({ preventsPass }) => !preventsPass);
-    for (const limit of limits)
-      if (limit.row.isRemarked) caveats.push(`${suite.suite}: ${reasonOf(limit, suite.runs)}.`);
-    if (suite.campaign !== undefined) caveats.push(`${suite.suite}: ${suite.campaign}.`);
-    for (const { noun, omitted } of suite.searches ?? [])
-      if (omitted !== undefined) details.push(`${suite.suite}: ${noun}s were left out, because ${omitted}.`);
-    (suite.verification === undefined ? details : caveats).push(
-      ...worldCaveats(suite).map((sentence) => `${suite.suite}: ${sentence}.`),
+  const { suites } = result;
+  if (isBrief)
+    return briefLinesOf(
+      suites.flatMap((suite) =>
+        [
+          ...derivedRemarks(suite, result),
+          ...campaignRemarks(suite),
+          ...(suite.verification ? [] : countedRemarks(suite)),
+        ].map((one) => ({
+          ...one,
+          ...(suites.length > 1 && { suite: suite.suite }),
+        })),
+      ),
     );
-    if (suite.verification !== undefined) {
-      const isCutOff = suite.violations.length > 0 || suite.verification.hasErrors === true;
-      const sentences = isCutOff
-        ? describeUnfinished(suite.verification)
-        : [...verificationCaveats(suite.verification), ...describeSampling(suite), ...unreachedInSearches(suite)];
-      caveats.push(...sentences.map((sentence) => `${suite.suite}: ${sentence}.`));
-      continue;
-    }
-    details.push(...unreachedCaveats(suite, limits));
-    for (const untried of [describeUntried(suite.faultPoints ?? {}), describeUnreached(suite.workloads ?? {})])
-      if (untried !== null && shard.of === 1) details.push(`${suite.suite}: ${untried}.`);
-    const { probes = {} } = suite.clients ?? {};
-    if (hasOnlyFailures(probes) && !unmet.some(({ id }) => id === "probes/succeeded"))
-      caveats.push(`${suite.suite}: no probe got a status below 400 (${describeCounts(probes)}).`);
-    // Skip these caveats if no request succeeded, because the verdict already reports that.
-    if (suite.clients !== undefined && !hasOnlyFailures(suite.clients.answers))
-      for (const caveat of [serverErrorCaveat(suite.clients), failedRoutesCaveat(suite.clients)])
-        if (caveat !== null) caveats.push(`${suite.suite}: ${caveat}.`);
-    const remarks = remarksOf(suite).filter(([remark]) => !isBlindSpot(suite, remark));
-    for (const [remark, runs] of remarks.slice(0, REMARKS_MAX))
-      caveats.push(`${suite.suite}: ${remark} (${pluralize(runs, "run")}).`);
-    if (remarks.length > REMARKS_MAX)
-      caveats.push(`${suite.suite}: the result file has ${pluralize(remarks.length - REMARKS_MAX, "more remark")}.`);
-    if (isLivenessUnchecked(suite)) details.push(`${suite.suite}: no run had to meet the liveness properties.`);
-    const exempt = Object.entries(suite.exemptObjects).sort((a, b) => b[1] - a[1]);
-    const reasons = exempt.map(([reason, count]) => `${reason} (${pluralize(count, "object")})`);
-    if (exempt.length > 0)
-      details.push(`${suite.suite}: liveness was checked only in part where ${reasons.join("; ")}.`);
-  }
-  return caveats;
+  const sentences = suites.flatMap((suite) => [
+    ...(suite.campaign === undefined ? [] : [`${suite.suite}: ${suite.campaign}.`]),
+    ...derivedRemarks(suite, result).map(({ kind, sentence }) =>
+      WITHOUT_SUITE.includes(kind) ? `${sentence}.` : `${suite.suite}: ${sentence}.`,
+    ),
+    ...(suite.verification ? [] : countedSentences(suite, (kind) => kind !== "property/blind-spot")),
+  ]);
+  return fullLinesOf([...new Set([...remarksOnEnd(result).map((one) => `${sentenceOf(one)}.`), ...sentences])]);
 }
 
 /** Returns the remarks that a user cannot act on. Reports print them below the results. */
 export function footnotesOf({ suites }: Pick<CampaignResult, "suites">): readonly string[] {
-  return suites.flatMap((suite) =>
-    remarksOf(suite)
-      .filter(([remark]) => isBlindSpot(suite, remark))
-      .map(([remark, runs]) => `${suite.suite}: ${remark} (${pluralize(runs, "run")}).`),
-  );
+  return fullLinesOf(suites.flatMap((suite) => countedSentences(suite, (kind) => kind === "property/blind-spot")));
 }
 
-function isBlindSpot({ properties }: SuiteResult, remark: string): boolean {
-  return properties.some(({ blindSpot }) => blindSpot === remark);
+function remarksOnEnd({ shard, stoppedBy, suites }: CampaignResult): readonly Remark[] {
+  const remarks = shard.of > 1 ? [remark("campaign/part", `${shard.index + 1} of ${shard.of}`)] : [];
+  if (isVerification({ suites })) return remarks;
+  if (stoppedBy === "time") remarks.push(remark("campaign/time-up"));
+  if (stoppedBy === "bail") remarks.push(remark("campaign/bailed"));
+  return remarks;
 }
 
-/** The remarks of a suite with their numbers of runs, the most frequent first. */
-function remarksOf({ remarks = {} }: SuiteResult): readonly (readonly [remark: string, runs: number])[] {
-  return Object.entries(remarks).sort((a, b) => b[1] - a[1]);
+/** The remarks of the runs of a suite, the most frequent first. */
+function countedRemarks(suite: SuiteResult): readonly (WordedRemark & { readonly runs: number })[] {
+  return Object.entries(suite.remarks ?? {})
+    .sort((a, b) => b[1] - a[1])
+    .map(([sentence, runs]) => ({ ...inSuite(suite, readRemark(sentence, suite.remarkKinds)), runs }));
 }
 
-function describeSampling(suite: SuiteResult): readonly string[] {
-  const made = sideSearchesOf([suite]).map(({ attempts, noun }) => pluralize(attempts, noun));
-  if (suite.verification?.sampled === undefined || made.length === 0) return [];
-  return [`without bounds, ${joinNames(made)} found no ${suite.knownFindings.length > 0 ? "new " : ""}violation`];
-}
-
-function unreachedInSearches({ runs, properties, reached, verification }: SuiteResult): readonly string[] {
-  const unreached = properties.filter(({ id, kind }) => kind === "sometimes" && (reached[id] ?? 0) === 0);
-  if (runs === 0 || unreached.length === 0) return [];
+function countedSentences(suite: SuiteResult, isWanted: (kind: Remark["kind"]) => boolean): readonly string[] {
+  const all = countedRemarks(suite).filter(({ kind }) => isWanted(kind));
+  const shown = [...groupBy(all, ({ kind }) => kind).values()].flatMap((own) => own.slice(0, SENTENCES_MAX));
+  const more = all.length - shown.length;
   return [
-    `no ${verification!.isWidening ? "complete " : ""}search reached ${joinNames(unreached.map(({ id }) => id))}`,
+    ...shown.map(({ sentence, runs }) => `${suite.suite}: ${sentence} (${pluralize(runs, "run")}).`),
+    ...(more > 0 ? [`${suite.suite}: the result file has ${pluralize(more, "more remark")}.`] : []),
   ];
 }
 
-function unreachedCaveats(suite: SuiteResult, limits: readonly UnmetObligation[]): readonly string[] {
-  const runs = pluralize(suite.runs, "run");
-  const subjectsOf = (id: UnmetObligation["id"]) => limits.flatMap((limit) => (limit.id === id ? limit.subject : []));
-  const unreached = subjectsOf("situation/reached");
-  const idle = subjectsOf("property/exercised");
+/** The remarks of a suite about its whole campaign. They share one text, which has no kind in earlier releases. */
+function campaignRemarks({ campaign, campaignRemarks: kinds }: SuiteResult): readonly WordedRemark[] {
+  if (campaign === undefined) return [];
+  return kinds?.map((stored) => readRemark(campaign, { [campaign]: stored })) ?? [readRemark(campaign)];
+}
+
+/** The remarks that follow from the figures of a suite's result, and the assumptions of its searches. */
+function derivedRemarks(suite: SuiteResult, result: CampaignResult): readonly WordedRemark[] {
+  const { unmet } = decideSuite(suite, result);
+  const limits = unmet.filter(({ preventsPass }) => !preventsPass);
+  const preexisting = preexistingCaveat(suite, result);
+  const remarks = [
+    ...(preexisting === null ? [] : [remark("violation/preexisting", "", preexisting.replace(/\.$/, ""))]),
+    ...limits.flatMap((limit) =>
+      limit.row.remark === undefined ? [] : remark(limit.row.remark, limit.subject, reasonOf(limit, suite.runs)),
+    ),
+    ...(suite.searches ?? []).flatMap(({ noun, omitted }) =>
+      omitted === undefined ? [] : remark("search/omitted", noun, omitted),
+    ),
+    ...worldCaveats(suite).map(extentRemark),
+  ];
+  if (suite.verification !== undefined) return [...remarks.map(worded), ...remarksOnVerification(suite)];
   return [
-    ...(unreached.length > 0 ? [`Not tested, because none of ${runs} reached it: ${joinNames(unreached)}.`] : []),
-    ...(idle.length > 0 ? [`Not tested, because it had nothing to check in any of ${runs}: ${joinNames(idle)}.`] : []),
+    ...remarks,
+    ...remarksOnUnreached(suite, limits),
+    ...(result.shard.of === 1 ? remarksOnFaultPoints(suite) : []),
+    ...remarksOnClients(suite, unmet),
+    ...remarksOnExemptions(suite),
+  ].map(worded);
+}
+
+function worded(one: Remark): WordedRemark {
+  return { ...one, sentence: sentenceOf(one) };
+}
+
+function extentRemark(sentence: string): Remark {
+  return remark("verify/extent", "", sentence);
+}
+
+function remarksOnVerification(suite: SuiteResult): readonly WordedRemark[] {
+  const verification = suite.verification!;
+  const { searches, scope, sampled, isWidening, hasErrors } = verification;
+  if (suite.violations.length > 0 || hasErrors === true)
+    return describeUnfinished(verification).map(extentRemark).map(worded);
+  const made = sideSearchesOf([suite]).map(({ attempts, noun }) => pluralize(attempts, noun));
+  const found = `no ${suite.knownFindings.length > 0 ? "new " : ""}violation`;
+  const unreached = suite.properties.flatMap(({ id, kind }) =>
+    kind === "sometimes" && (suite.reached[id] ?? 0) === 0 ? id : [],
+  );
+  const others = [
+    ...(scope === undefined ? [] : [remark("verify/some-properties", "", scope)]),
+    ...(sampled === undefined || made.length === 0 ? [] : [remark("verify/sampled", joinNames(made), found)]),
+    ...(suite.runs === 0 || unreached.length === 0
+      ? []
+      : [remark("verify/unreached", unreached, isWidening ? "complete search" : "search")]),
+  ];
+  return [
+    // These sentences include the assumptions and the scope, but without their kinds.
+    ...verificationCaveats(verification).map(extentRemark).map(worded),
+    ...searches.filter(({ end }) => end === "complete").flatMap(readRemarks),
+    ...others.map(worded),
+  ];
+}
+
+function remarksOnUnreached({ runs }: SuiteResult, limits: readonly UnmetObligation[]): readonly Remark[] {
+  const remarkOn = (id: UnmetObligation["id"], kind: Remark["kind"]) => {
+    const subjects = limits.flatMap((limit) => (limit.id === id ? limit.subject : []));
+    return subjects.length === 0 ? [] : [remark(kind, subjects, pluralize(runs, "run"))];
+  };
+  return [...remarkOn("situation/reached", "situation/unreached"), ...remarkOn("property/exercised", "property/idle")];
+}
+
+function remarksOnFaultPoints({ faultPoints = {}, workloads = {} }: SuiteResult): readonly Remark[] {
+  const untried = describeUntried(faultPoints);
+  const unreached = describeUnreached(workloads);
+  const withoutRuns = (counts: typeof workloads) => Object.keys(counts).filter((name) => counts[name] === 0);
+  return [
+    ...(untried === null ? [] : [remark("fault-points/untried", withoutRuns(faultPoints), untried)]),
+    ...(unreached === null ? [] : [remark("workloads/unreached", withoutRuns(workloads), unreached)]),
+  ];
+}
+
+function remarksOnClients({ clients }: SuiteResult, unmet: readonly UnmetObligation[]): readonly Remark[] {
+  if (clients === undefined) return [];
+  const { probes = {}, answers } = clients;
+  const haveProbesFailed = hasOnlyFailures(probes) && !unmet.some(({ id }) => id === "probes/succeeded");
+  return [
+    ...(haveProbesFailed ? [remark("probes/failed", "", describeCounts(probes))] : []),
+    // If no request succeeded, the verdict already reports that.
+    ...(hasOnlyFailures(answers) ? [] : [serverErrorRemark(clients), failedRoutesRemark(clients)]),
+  ].filter((one) => one !== null);
+}
+
+function remarksOnExemptions(suite: SuiteResult): readonly Remark[] {
+  const exempt = Object.entries(suite.exemptObjects).sort((a, b) => b[1] - a[1]);
+  const reasons = exempt.map(([reason, count]) => `${reason} (${pluralize(count, "object")})`);
+  return [
+    ...(isLivenessUnchecked(suite) ? [remark("liveness/unchecked")] : []),
+    ...(exempt.length > 0 ? [remark("liveness/partial", "", reasons.join("; "))] : []),
   ];
 }

@@ -2,6 +2,7 @@ import type { ApiRules } from "../../../../models/apiserver/index.ts";
 import { isObject } from "../../../../models/kernel/index.ts";
 import type { KubeObject } from "../../../../models/machinery/kinds/index.ts";
 import { KNOWN_RESOURCES } from "../../../../models/machinery/resources.ts";
+import { type Remark, remark } from "../../../engine/checkers/remarks.ts";
 import type { InputFile, ManifestReader, ParsedInput } from "../../../engine/harness/suite/input-hooks.ts";
 import { readManifestPath } from "../manifests/files.ts";
 import {
@@ -64,10 +65,10 @@ export const manifestReader: ManifestReader = {
 export function remarksOnRefusals(
   objects: readonly ManifestSpec[],
   rules?: ApiRules["strategyFor"],
-): readonly string[] {
+): readonly Remark[] {
   return (objects as unknown as readonly KubeObject[]).flatMap((object) => {
     const refusal = KNOWN_RESOURCES.some(({ kind }) => kind === object.kind) ? null : refusalOf(object, rules);
-    return refusal === null ? [] : `the run lacks an object that Kubernetes refuses: ${refusal}`;
+    return refusal === null ? [] : remark("manifests/refused", `${object.kind} ${object.metadata?.name}`, refusal);
   });
 }
 

@@ -12,6 +12,7 @@ import {
   verdictOf,
   widget,
 } from "../../../../test/operators.ts";
+import { sentenceOf } from "../../../engine/checkers/remarks.ts";
 import { scenarioOf } from "../../../engine/harness/campaign/campaign.ts";
 import {
   boundOf,
@@ -27,7 +28,6 @@ import type { AnySuite } from "../../../engine/harness/suite/suite.ts";
 import { runBatch } from "../../../engine/searches/batch.ts";
 import { type Cluster, eventually } from "../../../entries/api.ts";
 import type { ClusterSimulation } from "../cluster/suite.ts";
-import { LATER_WORK } from "./scheduled-work.ts";
 
 afterAll(takeSimulations);
 
@@ -210,7 +210,9 @@ test("an operator that watches Nodes sees one join and leave, and must keep the 
     const { verdict, exemptObjects = [] } = runScenario(correct, scenario);
     expect([verdict.kind, exemptObjects]).toEqual(["holds", []]);
   }
-  expect(String(correct.planFaults!(1, campaignOf(correct).profile, undefined, 0).remarks)).not.toContain("nodes");
+  expect(
+    String(correct.planFaults!(1, campaignOf(correct).profile, undefined, 0).remarks.map(sentenceOf)),
+  ).not.toContain("nodes");
   expect(verdictOf(agentWith("nodes", "no-retry"), atJoin)).toMatch("nodes node-99 has spec.taints unset");
   expect(runScenario(agentWith("nodes", "no-lock"), atTaint).verdict).toMatchObject({
     violation: {
@@ -338,7 +340,7 @@ test("workloads without promising points leave most runs to faults", () => {
 test("a sample that the cluster refuses ends all its workloads at once", () => {
   const samples = [{ ...widget, spec: { replicas: 1, text: "x".repeat(270_000) } }];
   const suite = suiteWith("none", { ...generated, samples });
-  expect(suite.planFaults!(1, campaignOf(suite).profile).remarks).toEqual([
+  expect(suite.planFaults!(1, campaignOf(suite).profile).remarks.map(sentenceOf)).toEqual([
     expect.stringMatching(/^nothing is tested in step 1 of .* is refused/),
   ]);
 });
@@ -394,8 +396,8 @@ test("an operator that fails without faults is undecided, unless only a generate
   expect(whole!.points).toHaveLength(planAt(300).points.length);
   // A worker that has planned further reports the same about an early run.
   expect(planAt(1).points).toBe(early.points);
-  expect(planAt(100).remarks).toEqual([
-    LATER_WORK,
+  expect(planAt(100).remarks.map(sentenceOf)).toEqual([
+    expect.stringMatching(/^work that is scheduled/),
     expect.stringMatching(/^nothing is tested in step \d of .* the license has expired$/),
   ]);
   expect(verdictOf(suiteWith("none", { resources: undefined as never }))).toMatch("add a valid custom resource");
@@ -439,7 +441,7 @@ test("an idle operator shows its last message, and a step writes the status that
 
 test("a watched kind that no workload changes is named", () => {
   const suite = suiteWith("none", { env: { NEEDS: "serviceaccounts" } });
-  expect(suite.planFaults!(1, campaignOf(suite).profile).remarks).toContain(
+  expect(suite.planFaults!(1, campaignOf(suite).profile).remarks.map(sentenceOf)).toContain(
     "the operator watches serviceaccounts, but no tested step creates or patches one",
   );
 });

@@ -4,6 +4,7 @@
  */
 
 import { unmetCounts } from "../../../engine/checkers/obligations.ts";
+import { distinctRemarks, type Remark, remark } from "../../../engine/checkers/remarks.ts";
 import { fc, sampleArbitrary } from "../../../engine/harness/suite/fast-check.ts";
 import type { FaultPlan } from "../../../engine/harness/suite/search-hooks.ts";
 import type { Profile } from "../../../engine/harness/suite/suite.ts";
@@ -19,7 +20,7 @@ import { nodeWorkloads } from "./resources/nodes.ts";
 import { podLossWorkloads } from "./resources/pods.ts";
 import { describeSample, samplesAppliedBy } from "./resources/samples.ts";
 import { REFERENCE_SEED, type Scenario } from "./scenario.ts";
-import { LATER_WORK, leadingCreations, waitForWork, waitsLong } from "./scheduled-work.ts";
+import { leadingCreations, waitForWork, waitsLong } from "./scheduled-work.ts";
 import { remarksOnUnchanged, type Stage, stagesOf } from "./stages.ts";
 import { Timings } from "./timings.ts";
 
@@ -67,9 +68,6 @@ const GENERATED_MAX = 50;
 const REPEAT_RANK = 4;
 /** Whatever the rank of its points, each kind of fault gets this part of an equal share of the points that are tried. */
 const FAIR_SHARE = 0.5;
-const ONE_POD_LOSS = "a sample has several pods, and the loss of only one of them is tested";
-const NO_POD_LOSS =
-  "the loss of some pods is not tested: they have no distinct, stable name, exist from the start, or come from scheduled work";
 
 /**
  * An operator campaign's plan as far as it follows from the workloads added so far, without the function that gives
@@ -227,7 +225,7 @@ export class Planner {
     this.#known = {
       points,
       remarks: [
-        ...this.#plan.remarks,
+        ...distinctRemarks(this.#plan.remarks),
         ...remarksOnUnchanged(this.#plan.stages, this.#hasNodeWorkloads ? ["nodes"] : []),
       ],
       obligations: unmetCounts("workload/usable", this.#plan.faultFree.length > 0 ? [...this.#plan.inputs] : []),
@@ -247,7 +245,7 @@ class Plan {
    * faults are generated from them.
    */
   readonly stages: Stage[] = [];
-  readonly remarks = new Set<string>();
+  readonly remarks: Remark[] = [];
   /**
    * The samples of the workloads so far, and the user's steps that the cluster refuses. A workload's fault-free run
    * follows its addition at once, so a sample that no run then applies cannot be tested.
@@ -284,7 +282,7 @@ class Plan {
       const refusal = refusalIn(reference.answers.slice(-1));
       if (refusal === null || !this.#isNew(refusal)) continue;
       if (areOwn) this.inputs.add(printable(`the command ${label}, because ${refusal}`));
-      else this.remarks.add(`${label}, ${refusal}`);
+      else this.remarks.push(remark("operator/refused-step", refusal, label));
     }
     const obstacle = failure ?? last.reference.idleness;
     const isRun = obstacle === null || areOwn || last.reference.hasDefect || last.reference.hasUnsupportedCall;
@@ -297,7 +295,7 @@ class Plan {
       // The operator may be right to refuse a workload that seatrial has generated.
       this.failing.push(last.scenario);
       if (workload.steps.length > 0 && this.#isNew(`obstacle ${keyOf(last.scenario)}`))
-        this.remarks.add(`nothing is tested ${last.label} or later, because ${obstacle}`);
+        this.remarks.push(remark("workload/blocked", last.label, obstacle));
       if (failure !== null && working.length > 1 && active.includes(working.at(-1)!))
         this.#addFaultFree(working.at(-1)!);
     }
@@ -343,8 +341,9 @@ class Plan {
         .every(({ managedPods }) => managedPods.some((pod) => pod.key === key && !pod.isAmbiguous));
     const pods = creations.steps.length === 0 ? [] : reference.managedPods.map(({ key }) => key).filter(hasStableName);
     const { managedPods } = this.#lastStageOf(this.#scheduling.get(keyOf(scenario)) ?? creations).reference;
-    if (pods.length < Math.max(reference.managedPods.length, managedPods.length)) this.remarks.add(NO_POD_LOSS);
-    if (pods.length > 1) this.remarks.add(ONE_POD_LOSS);
+    if (pods.length < Math.max(reference.managedPods.length, managedPods.length))
+      this.remarks.push(remark("operator/no-pod-loss"));
+    if (pods.length > 1) this.remarks.push(remark("operator/one-pod-loss"));
     return podLossWorkloads(creations, pods);
   }
 
@@ -357,7 +356,7 @@ class Plan {
   #waitingAfter(workload: ResourceWorkload): readonly ResourceWorkload[] {
     const last = this.#lastStageOf(workload);
     if (this.#isLast(last.reference) || !this.#isNew(`wait ${keyOf(last.scenario)}`)) return [];
-    this.remarks.add(LATER_WORK);
+    this.remarks.push(remark("operator/later-work"));
     const waiting = waitForWork(workload, last, this.#setup.references);
     return waiting === null ? [] : [waiting];
   }

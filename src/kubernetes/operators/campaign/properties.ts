@@ -4,6 +4,7 @@ import type { Micros } from "../../../../models/kernel/index.ts";
 import type { KubeObject } from "../../../../models/machinery/kinds/index.ts";
 import { isDeleting } from "../../../../models/machinery/meta.ts";
 import type { Evidence, Monitor, MonitorContext, Property } from "../../../engine/checkers/property.ts";
+import { type Remark, remark } from "../../../engine/checkers/remarks.ts";
 import { joinNames } from "../../../engine/narration/text.ts";
 import { objectsStoredBy } from "../../cluster/scenario/operations.ts";
 import { requestLoopsOf } from "../cluster/request-loops.ts";
@@ -45,18 +46,16 @@ type BuiltIn = Pick<Property<OperatorTypes>, "kind" | "source" | "needsNoConverg
 };
 
 const SIEVE = "Sun et al., Automatic Reliability Testing for Cluster Management Controllers (OSDI 2022)";
-const MISSED_STEP =
-  "a difference is accepted, because a fault may have hidden a state that the user's next command replaced";
-const FINISHED_UNSEEN =
-  "a difference is accepted, because it also arises without faults if a Job or pod finishes before the operator looks";
-const REPLACED_UNSEEN = "a difference is accepted, because the objects end as if no pod had been deleted";
-const OTHER_ORDER =
-  "a difference is accepted, because it also arises without faults if the user creates one object after the other";
-const RECORDED_ERROR = "a difference is accepted, because it only records an error that a fault has caused";
-const DELETED_EARLY =
-  "a difference is accepted, because the finished Job or pod is also deleted without faults, but later";
+
+// The reasons why a difference is accepted.
+const MISSED_STEP = "a fault may have hidden a state that the user's next command replaced";
+const FINISHED_UNSEEN = "it also arises without faults if a Job or pod finishes before the operator looks";
+const REPLACED_UNSEEN = "the objects end as if no pod had been deleted";
+const OTHER_ORDER = "it also arises without faults if the user creates one object after the other";
+const RECORDED_ERROR = "it only records an error that a fault has caused";
+const DELETED_EARLY = "the finished Job or pod is also deleted without faults, but later";
 const RUNAWAY_MIN = 12;
-const SCHEDULED_WORK = "a difference is accepted, because the operator's scheduled work also makes it without faults";
+const SCHEDULED_WORK = "the operator's scheduled work also makes it without faults";
 /** How much earlier than in the fault-free run scheduled work may happen, through jitter and the skew of clocks. */
 const EARLY_US: Micros = 10_000_000;
 
@@ -97,10 +96,8 @@ export const BUILT_IN = {
           for (const denial of recorder.forbidden) if (!isFaulty || !always.has(denial)) violate(describe(denial));
         },
         remarks: () => [
-          ...(isFaulty ? [...always].map(describe) : []),
-          ...[...recorder.denials.ofUndefinedKinds].map(
-            (denial) => `${denial}, but the cluster does not define that resource either`,
-          ),
+          ...(isFaulty ? [...always].map((denial) => remark("operator/forbidden", describe(denial))) : []),
+          ...[...recorder.denials.ofUndefinedKinds].map((denial) => remark("operator/undefined-resource", denial)),
         ],
       };
     },
@@ -120,9 +117,8 @@ export const BUILT_IN = {
         if (loop !== null) violate(loop);
         return unrestOf(recorder, now(), regularWrites);
       };
-      const regular = joinNames([...regularWrites].sort().map((write) => `"${write}"`));
-      const remark = `the operator repeats ${regular} for ever, even without faults, so that counts as regular work`;
-      return { pending, remarks: () => (regularWrites.size > 0 ? [remark] : []) };
+      const regular = [...regularWrites].sort().map((write) => `"${write}"`);
+      return { pending, remarks: () => (regularWrites.size > 0 ? [remark("operator/regular-writes", regular)] : []) };
     },
   },
   "no-stuck-finalizer": {
@@ -158,10 +154,7 @@ export const BUILT_IN = {
     monitor(run, context) {
       const surplusOf: Comparison = (outcome, references, later = []) => surplusIn(outcome, [...references, ...later]);
       const unsteady = unsteadyObjects(outcomesOf(run.first));
-      const own =
-        unsteady === null
-          ? []
-          : [`fault-free runs create different numbers of ${unsteady}, so any of them is accepted`];
+      const own = unsteady === null ? [] : [remark("operator/unsteady-count", unsteady)];
       if (run.obstacle !== null) return {};
       const monitor = comparing(run, context, surplusOf, { remarks: own, isOfEveryMoment: true });
       let checked = RUNAWAY_MIN;
@@ -180,7 +173,7 @@ export const BUILT_IN = {
     source: "Kubernetes, Controllers: a reconcile must be safe to repeat, whichever of its writes have taken effect",
     monitor({ scenario, recorder: { repeatedErrors }, references, obstacle }, { now, violate }) {
       if (obstacle !== null || !hasFaults(scenario)) return {};
-      const remarks: string[] = [];
+      const remarks: Remark[] = [];
       // After a crash or a partition of the masters, a cache may rightly be stale until its watch reconnects.
       const isChecked = scenario.faults.length === 0;
       if (!isChecked) repeatedErrors.onFault(scenario.phases.chaosMs * 1000);
@@ -191,8 +184,7 @@ export const BUILT_IN = {
           for (const error of repeatedErrors.lasting(LASTING_US)) {
             if (references.until(scenario, now() + EARLY_US).repeatedErrors.has(error.cause)) continue;
             // Any other error may only say that the operator waits, for example until a lock expires.
-            if (error.write === null || !isChecked)
-              remarks.push(`after a fault, the operator logs an error for over a minute: ${error.text}`);
+            if (error.write === null || !isChecked) remarks.push(remark("operator/lasting-error", error.text));
             else
               violate(
                 `after the fault, "${error.write}" is refused ${describeRepeats(error)}, and each reconcile fails: ${error.text}`,
@@ -224,7 +216,7 @@ function comparing(
   run: CheckedRun,
   { now, violate }: Context,
   comparison: Comparison,
-  options: { readonly remarks?: readonly string[]; readonly isOfEveryMoment?: boolean } = {},
+  options: { readonly remarks?: readonly Remark[]; readonly isOfEveryMoment?: boolean } = {},
 ): Monitor<OperatorTypes> {
   const { scenario, recorder, references, first } = run;
   const remarks = [...(options.remarks ?? [])];
@@ -240,7 +232,7 @@ function comparing(
       if (exemptionOf(run) !== null || differenceFrom(first) === null) return;
       const allowed = allowedCountIn(recorder.outcome, outcomesOf(first));
       if (allowed !== null && differenceOf(allowed.outcome, outcomesOf(first)) === null) {
-        remarks.push(allowed.reason);
+        remarks.push(remark("operator/count-in-range", "", allowed.reason));
         return;
       }
       const prompt = references.all(scenario);
@@ -248,7 +240,7 @@ function comparing(
       // These runs are compared separately. Together with the others, they would explain a failover that is half done.
       const withoutLoss = references.withoutPodLoss(scenario);
       if (withoutLoss.length > 0 && differenceFrom(withoutLoss) === null) {
-        remarks.push(`${REPLACED_UNSEEN}: ${differenceFrom(prompt)}`);
+        remarks.push(accepted(REPLACED_UNSEEN, differenceFrom(prompt)));
         return;
       }
       const isKept = (id: string, { objects }: Outcome) => objects.has(id);
@@ -257,7 +249,7 @@ function comparing(
       );
       const all = [...prompt, ...references.withSlowAnswers(scenario, new Map(finished))];
       if (differenceFrom(all) === null) {
-        remarks.push(`${FINISHED_UNSEEN}: ${differenceFrom(prompt)}`);
+        remarks.push(accepted(FINISHED_UNSEEN, differenceFrom(prompt)));
         return;
       }
       const moments = [
@@ -278,7 +270,7 @@ function comparing(
       const isScheduled = lastDifferenceFrom(all) === null;
       const difference = isScheduled ? null : lastDifferenceFrom([...all, ...references.withoutMissedSteps(scenario)]);
       if (difference === null) {
-        remarks.push(isScheduled ? `${SCHEDULED_WORK}: ${differenceFrom(all)}` : MISSED_STEP);
+        remarks.push(isScheduled ? accepted(SCHEDULED_WORK, differenceFrom(all)) : accepted(MISSED_STEP));
         return;
       }
       // Each order is compared separately. Together, they would explain two objects that both get the first address.
@@ -288,10 +280,14 @@ function comparing(
           references.main(serial).failure === null && lastDifferenceFrom(references.first(serial), serial) === null
         );
       });
-      if (isOfOtherOrder) remarks.push(OTHER_ORDER);
+      if (isOfOtherOrder) remarks.push(accepted(OTHER_ORDER));
       else violate(difference, { ...evidenceOn(difference, recorder), ...omittedWrites(run), ...repeatedErrorIn(run) });
     },
   };
+}
+
+function accepted(reason: string, difference: string | null = null): Remark {
+  return remark("operator/accepted-difference", difference ?? "", reason);
 }
 
 /**
@@ -300,7 +296,7 @@ function comparing(
  *
  * @param remarks gets a remark for each accepted difference
  */
-function withAllowances(run: CheckedRun, nowUs: Micros, comparison: Comparison, remarks: string[]): Comparison {
+function withAllowances(run: CheckedRun, nowUs: Micros, comparison: Comparison, remarks: Remark[]): Comparison {
   const { scenario, recorder, references } = run;
   const laterOutcome = () => references.until(scenario, nowUs + PATIENCE_MS * 1000).outcome;
   return (outcome, expected, later) => {
@@ -313,7 +309,7 @@ function withAllowances(run: CheckedRun, nowUs: Micros, comparison: Comparison, 
     );
     const withJobs = withEarlyDeletionsUndone(withoutRecords, expected[0]!, recorder.deletedWhenFinished, laterOutcome);
     if (withJobs === outcome || comparison(withJobs, expected, later) !== null) return difference;
-    remarks.push(`${withJobs === withoutRecords ? RECORDED_ERROR : DELETED_EARLY}: ${difference}`);
+    remarks.push(accepted(withJobs === withoutRecords ? RECORDED_ERROR : DELETED_EARLY, difference));
     return null;
   };
 }

@@ -2,6 +2,7 @@
 
 import type { ClusterTypes } from "../../../../models/cluster/types.ts";
 import type { Micros, ProcessId } from "../../../../models/kernel/index.ts";
+import { type Remark, remark } from "../../../engine/checkers/remarks.ts";
 import type { RunClients } from "../../../engine/harness/suite/run-hooks.ts";
 import type { Suite } from "../../../engine/harness/suite/suite.ts";
 import { FAULT_LABEL } from "../../../engine/narration/faults.ts";
@@ -204,11 +205,9 @@ interface Injection {
 const SHOWN_FRAMES = 6;
 
 /** Returns a remark on a fault that was meant for one particular write, as those of failure files are. */
-function remarksOnMissed({ kind, write: { verb, resource, key } }: WriteFault): readonly string[] {
+function remarksOnMissed({ kind, write: { verb, resource, key } }: WriteFault): readonly Remark[] {
   if (verb === undefined || resource === undefined || key === undefined) return [];
-  return [
-    `a fault ${kind} is not injected, because the operator never sends "${describeWrite({ verb, resource, key })}"`,
-  ];
+  return [remark("scenario/missed-write", describeWrite({ verb, resource, key }), kind)];
 }
 
 function inject(world: World<OperatorTypes>, what: Injection, recorder: Recorder): void {

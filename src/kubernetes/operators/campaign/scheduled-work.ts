@@ -15,9 +15,6 @@ export const PATIENCE_MS = 340_000;
 /** Writes of one kind that are closer together than this belong to the same occurrence of scheduled work. */
 const SAME_WORK_US = 25_000_000;
 
-export const LATER_WORK =
-  'work that is scheduled more than 5 min after a creation is not seen, unless `resources` has a step such as { wait: "1h" }';
-
 /** Returns the first steps of a workload, as far as they create objects and set their status. */
 export function leadingCreations({ name, nameOfCreations = name, steps }: ResourceWorkload): ResourceWorkload {
   const isCreation = (step: Step) =>

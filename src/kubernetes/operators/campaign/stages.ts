@@ -3,7 +3,7 @@
  * one.
  */
 
-import { joinNames } from "../../../engine/narration/text.ts";
+import { type Remark, remark } from "../../../engine/checkers/remarks.ts";
 import { isCustom, resourceOfId } from "./objects.ts";
 import type { Reference, References } from "./references.ts";
 import type { ResourceWorkload } from "./resources/index.ts";
@@ -64,7 +64,7 @@ export function stagesOf(
  *
  * @param planned the resources that later workloads change
  */
-export function remarksOnUnchanged(stages: readonly Stage[], planned: readonly string[]): readonly string[] {
+export function remarksOnUnchanged(stages: readonly Stage[], planned: readonly string[]): readonly Remark[] {
   const changed = stages.flatMap(({ scenario, reference }) => {
     const step = scenario.workload.at(-1);
     if (step === undefined)
@@ -73,6 +73,5 @@ export function remarksOnUnchanged(stages: readonly Stage[], planned: readonly s
   });
   const watched = new Set(stages.flatMap(({ reference }) => [...reference.watched]));
   const unchanged = [...watched].filter((one) => !isCustom(one) && ![...changed, ...planned].includes(one)).sort();
-  const names = joinNames(unchanged);
-  return unchanged.length === 0 ? [] : [`the operator watches ${names}, but no tested step creates or patches one`];
+  return unchanged.length === 0 ? [] : [remark("operator/unchanged-watches", unchanged)];
 }

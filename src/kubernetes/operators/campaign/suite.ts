@@ -5,6 +5,7 @@ import type { KubeObject } from "../../../../models/machinery/kinds/index.ts";
 import { resourceAmong } from "../../../../models/machinery/resources.ts";
 import { countOf, joinCounts, unmetCounts } from "../../../engine/checkers/obligations.ts";
 import type { Property } from "../../../engine/checkers/property.ts";
+import { remark } from "../../../engine/checkers/remarks.ts";
 import { decode, withDefault } from "../../../engine/harness/suite/schema.ts";
 import type { FaultPlan } from "../../../engine/harness/suite/search-hooks.ts";
 import type { AnySuite, Profile } from "../../../engine/harness/suite/suite.ts";
@@ -31,14 +32,21 @@ import { objectionToCopies } from "./siblings.ts";
 
 /** The cluster sizes to try. A workload gets more nodes only if its pods need them. */
 const NODE_COUNTS = [1, 3, 5];
-const NO_SAMPLE = "no user edits anything, because there is no sample";
 const NO_RESOURCES = "the operator has nothing to do: add a valid custom resource to `samples` or `resources`";
 
 /** The options that only the built-in properties use. */
 const BUILT_IN_OPTIONS = ["resources", "ignore", "skip"] as const;
 
-const FAULT_POINTS = 'the campaign is "faultPoints": faults at the operator\'s writes, with the built-in properties';
-const RANDOM_FAULTS = 'the campaign is "randomFaults": faults in the whole cluster, with only your own properties';
+const FAULT_POINTS = remark(
+  "operator/campaign",
+  "faultPoints",
+  "faults at the operator's writes, with the built-in properties",
+);
+const RANDOM_FAULTS = remark(
+  "operator/campaign",
+  "randomFaults",
+  "faults in the whole cluster, with only your own properties",
+);
 
 /**
  * Returns the suite for a cluster simulation, with the kind of campaign that `campaign` names. Without that option, a
@@ -61,12 +69,11 @@ export function suiteWithCluster(name: string, simulation: ClusterSimulation): A
     if (resources !== undefined) resourceWorkloads(resources, objects, samples, namespace);
   });
   if (program === undefined) return parts.suite;
-  if (campaign === "randomFaults") return { ...parts.suite, campaign: RANDOM_FAULTS };
+  if (campaign === "randomFaults") return { ...parts.suite, campaign: [RANDOM_FAULTS] };
   const isInstalled = parts.installation.settingsOf !== null && request === undefined;
-  if (isAsked || isInstalled) return { ...operatorSuite(name, simulation, parts), campaign: FAULT_POINTS };
+  if (isAsked || isInstalled) return { ...operatorSuite(name, simulation, parts), campaign: [FAULT_POINTS] };
   const advice = `${request === undefined ? "" : "remove request and "}set campaign: "faultPoints"`;
-  const off = `The built-in properties and fault points are off: ${advice} to turn them on`;
-  return { ...parts.suite, campaign: `${RANDOM_FAULTS}. ${off}` };
+  return { ...parts.suite, campaign: [RANDOM_FAULTS, remark("operator/built-in-off", advice)] };
 }
 
 function operatorSuite(name: string, simulation: ClusterSimulation, parts: ClusterParts): RecordingSuite {
@@ -125,7 +132,7 @@ function operatorSuite(name: string, simulation: ClusterSimulation, parts: Clust
       seed,
       profile,
     );
-    return { planner, remarks: workloads?.remarks ?? [NO_SAMPLE] };
+    return { planner, remarks: workloads?.remarks ?? [remark("operator/no-sample")] };
   };
   let last: ({ readonly key: string } & ReturnType<typeof makePlan>) | null = null;
   const planOf = (

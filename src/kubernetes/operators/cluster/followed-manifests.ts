@@ -5,6 +5,7 @@
 import { deepEqual } from "../../../../models/kernel/equality.ts";
 import type { KubeObject } from "../../../../models/machinery/kinds/index.ts";
 import { keyOf } from "../../../../models/machinery/meta.ts";
+import { type Remark, remark } from "../../../engine/checkers/remarks.ts";
 import type { ClusterSpec, ManifestSpec } from "../../cluster/scenario/schema.ts";
 import { inInstallOrder } from "../../cluster/scenario/user-manifests.ts";
 
@@ -39,13 +40,12 @@ export class FollowedManifests {
   }
 
   /** Returns a remark if a scenario has an object of the manifests in another form. */
-  remarksOn({ system }: WithCluster): readonly string[] {
+  remarksOn({ system }: WithCluster): readonly Remark[] {
     const copies = lastByIdentity(system.objects);
     const current = [...lastByIdentity(this.#objects).values()];
     const changed = current.find((object) => !deepEqual(object, copies.get(identityOf(object)) ?? object));
     if (changed === undefined) return [];
-    const advice = "with `usesManifests: true` in place of `system.objects`, it follows them";
-    return [`a scenario has its own ${identityOf(changed)}, which differs from the simulation's manifests; ${advice}`];
+    return [remark("scenario/own-manifests", identityOf(changed))];
   }
 }
 

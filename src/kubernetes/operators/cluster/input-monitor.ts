@@ -5,6 +5,7 @@ import type { KubectlResponse } from "../../../../models/kubectl/types.ts";
 import { clusterLedgerOf } from "../../../../properties/cluster/ledger.ts";
 import { countOf, joinCounts } from "../../../engine/checkers/obligations.ts";
 import type { Monitor, MonitorContext } from "../../../engine/checkers/property.ts";
+import { remark } from "../../../engine/checkers/remarks.ts";
 import { countWebhooks, remarksOnWebhooks } from "./not-simulated.ts";
 import type { OperatorTypes } from "./system.ts";
 import { clusterViewOf } from "./view.ts";
@@ -22,7 +23,7 @@ export function inputMonitor(context: MonitorContext<OperatorTypes>, hasManifest
       if (hasManifests && state.kind === "kubectl" && id === FIRST_OBJECTS) answer = response as KubectlResponse;
     },
     remarks: () => [
-      ...(answer?.kind === "failed" ? [`the cluster lacks an object of the manifests: ${answer.status.message}`] : []),
+      ...(answer?.kind === "failed" ? [remark("manifests/not-applied", answer.status.message)] : []),
       ...remarksOnWebhooks(cluster),
     ],
     obligations: () =>

@@ -11,6 +11,7 @@ import type { KubeObject } from "../../../../models/machinery/kinds/index.ts";
 import { DEFINITIONS } from "../../../../models/machinery/resources.ts";
 import { POD_SECURITY_ENFORCE_LABEL } from "../../../../models/machinery/well-known.ts";
 import { countsOf, type ObligationCounts } from "../../../engine/checkers/obligations.ts";
+import { type Remark, remark } from "../../../engine/checkers/remarks.ts";
 import {
   type IgnoredField,
   ignoredFieldsIn,
@@ -57,11 +58,11 @@ export function ignoredBySimulation({ config }: ClusterSpec, hasProgram: boolean
  * Returns remarks about the parts of a run's initial objects that have no effect. Webhooks that are not called get
  * separate remarks.
  */
-export function remarksOnObjects(objects: readonly object[], ignoredIn: Finder): readonly string[] {
+export function remarksOnObjects(objects: readonly object[], ignoredIn: Finder): readonly Remark[] {
   return (objects as readonly KubeObject[]).flatMap((object) =>
     uncalledWebhooksIn(object).length > 0
       ? []
-      : ignoredIn(object).map(({ what, why }) => `${what} has no effect: ${why}`),
+      : ignoredIn(object).map(({ what, why }) => remark("manifests/no-effect", what, why)),
   );
 }
 
@@ -69,9 +70,9 @@ export function remarksOnObjects(objects: readonly object[], ignoredIn: Finder):
  * Returns remarks about the webhooks that are registered at the end of a run but are not called. A program may have
  * registered them during the run.
  */
-export function remarksOnWebhooks(cluster: ClusterView): readonly string[] {
+export function remarksOnWebhooks(cluster: ClusterView): readonly Remark[] {
   return withoutCalledWebhooks(cluster).flatMap((object) =>
-    uncalledWebhooksIn(object).map(({ why }) => `${labelOf(object)}: ${why}`),
+    uncalledWebhooksIn(object).map(({ why }) => remark("operator/webhooks-uncalled", labelOf(object), why)),
   );
 }
 

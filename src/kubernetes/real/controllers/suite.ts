@@ -22,6 +22,7 @@ export function realControlPlane(
   const suite = withRealComponents(controlPlaneSuite, build, {
     kind: "controllerManager",
     binary: "kube-controller-manager",
+    subject: `${NAMES.length} controllers`,
     text: `The controllers ${joinNames(NAMES)} are those of ${build.origin}`,
     machine: (config) => realManager(config, { fixes: build.fixes, applied, isCompared: compares }),
     // The fix of a finding is written in another way for the model, so a run with fixes is not compared.

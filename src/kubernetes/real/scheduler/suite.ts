@@ -42,6 +42,7 @@ export function realSchedulerSuite(build: RealBuild, applied: readonly string[] 
   return withRealComponents(schedulerSuite, build, {
     kind: "scheduler",
     binary: "kube-scheduler",
+    subject: "the scheduler",
     text: `The scheduler is that of ${build.origin}`,
     machine: (config) => realScheduler(config, { fixes: build.fixes, applied, isCompared: false }),
     properties: [],

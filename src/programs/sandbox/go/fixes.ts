@@ -5,6 +5,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { getEnvironmentData, setEnvironmentData } from "node:worker_threads";
+import { type Remark, remark } from "../../../engine/checkers/remarks.ts";
 import { BuildRefusal, type GoProgram, prepareGoProgram, type TestedModule } from "./build/index.ts";
 
 export type GoEdit = TestedModule["edits"][number] & {
@@ -65,9 +66,9 @@ export function fixSwitches(all: readonly string[], applied: readonly string[]):
 }
 
 /** Returns the remark of a campaign whose program lacks the fixes of these findings, if there are any. */
-export function missingFixRemarks(origin: string, missing: readonly string[]): readonly string[] {
+export function missingFixRemarks(origin: string, missing: readonly string[]): readonly Remark[] {
   if (missing.length === 0) return [];
-  return [`these known findings are not recognized, because their fixes do not fit ${origin}: ${missing.join(", ")}`];
+  return [remark("findings/unrecognized", missing, origin)];
 }
 
 /** Returns the text of a module's file, which is empty if the file does not exist. */

@@ -1,6 +1,8 @@
 import type { ChangeResult } from "../../../engine/harness/results/change.ts";
 import type { CampaignResult } from "../../../engine/harness/results/result.ts";
 import { describeBase } from "../../../engine/harness/verdict/preexisting.ts";
+import { pluralize } from "../../../engine/narration/numbers.ts";
+import { joinNames, truncate } from "../../../engine/narration/text.ts";
 import {
   describeBehaviour,
   describeChange,
@@ -9,6 +11,7 @@ import {
   notesOnChange,
   orderedFunctions,
 } from "../../../engine/reporters/change.ts";
+import { groupBy } from "../../../engine/simulator/collections.ts";
 import { type Content, html } from "./html.ts";
 import { renderCommand, type Section } from "./widgets.ts";
 
@@ -23,6 +26,18 @@ export function changeSection({ suites, base }: CampaignResult): Section | null 
     note: `The machines of ${describeBase(base)} repeated the steps that reach changed code. A difference is not a violation.`,
     body: parts,
   };
+}
+
+/** Renders a warning about the changed functions that no run of any suite has executed. */
+export function renderUnexecuted({ suites }: CampaignResult): Content {
+  const functions = suites.flatMap(({ change }) => change?.functions ?? []);
+  const unexecuted = [...groupBy(functions, ({ name, file, line }) => `${name} (${file}:${line})`)].flatMap(
+    ([place, bySuite]) =>
+      bySuite.every(({ reached, outside }) => reached + outside === 0) ? truncate(place, 100) : [],
+  );
+  if (unexecuted.length === 0) return null;
+  const count = pluralize(unexecuted.length, "changed function");
+  return html`<p id="unexecuted" class="reasons line"><span><b>No run executed ${count}:</b> ${joinNames(unexecuted, 3)}</span><a href="#change">Details</a></p>`;
 }
 
 function renderEffect(suite: string, change: ChangeResult): Content {

@@ -3,6 +3,7 @@ import { sentencesOf } from "../../../engine/harness/results/violation-rows.ts";
 import { isSameViolation } from "../../../engine/harness/run/cause.ts";
 import { describeViolatedBounds, isVerification } from "../../../engine/harness/verdict/verification.ts";
 import { formatCount, pluralize } from "../../../engine/narration/numbers.ts";
+import { propertyNameIn } from "../../../engine/narration/property-names.ts";
 import { citedSourceOf } from "../../../engine/narration/sources.ts";
 import { findSuite } from "../../../engine/reporters/coverage/gaps.ts";
 import { describeShrinking, describeViolated, groupUndecided } from "../../../engine/reporters/format.ts";
@@ -16,6 +17,10 @@ const ITEMS_MAX = 50;
 
 function isAmong(failure: Failure, others: readonly Failure[]): boolean {
   return others.some((other) => other.suite === failure.suite && isSameViolation(other, failure));
+}
+
+function nameOf({ suite, property }: Failure, result: CampaignResult): string {
+  return propertyNameIn(findSuite(result, suite) ?? { properties: [] }, property);
 }
 
 export function failuresSection(
@@ -33,11 +38,13 @@ export function failuresSection(
     .sort((a, b) => Number(a.isOngoing) - Number(b.isOngoing))
     .map(({ failure, isOngoing }, i) => {
       const change = baseline !== undefined && renderChange(isOngoing ? "ongoing" : "new");
-      return html`<article class="card failure"><h3>${failure.property}${change}</h3>
+      return html`<article class="card failure"><h3>${nameOf(failure, result)}${change}</h3>
 ${renderExplanation(failure, result)}${renderStory(failure, i < 3)}${renderCommand(failure.replay)}${renderLinks(failure, linkTo)}</article>`;
     });
   const oldCards = preexisting.map(
-    (failure) => html`<article class="card earlier"><h3>${failure.property} ${renderBadge("pre-existing", "part")}</h3>
+    (
+      failure,
+    ) => html`<article class="card earlier"><h3>${nameOf(failure, result)} ${renderBadge("pre-existing", "part")}</h3>
 ${renderExplanation(failure, result)}${renderStory(failure, false)}${renderCommand(failure.replay)}${renderLinks(failure, linkTo)}</article>`,
   );
   return {
@@ -85,7 +92,7 @@ function renderEarlierFailure(failure: Failure, result: CampaignResult): Markup 
   const reason = whyUnchecked(failure, result);
   const suite = findSuite(result, failure.suite);
   const now = reason ?? `Not seen in ${pluralize((suite?.runs ?? 0) + (suite?.corpus ?? 0), "run")} of this campaign.`;
-  return html`<article class="card earlier"><h3>${failure.property}${reason === null ? renderChange("resolved") : html` ${renderBadge("not checked", "part")}`}</h3>
+  return html`<article class="card earlier"><h3>${nameOf(failure, result)}${reason === null ? renderChange("resolved") : html` ${renderBadge("not checked", "part")}`}</h3>
 <p>${failure.explanation}</p><p class="note">Violated in the baseline ${describeViolated(failure)}. ${now}</p>${renderCommand(failure.replay)}</article>`;
 }
 

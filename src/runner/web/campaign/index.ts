@@ -14,7 +14,14 @@ import { answersSection, exemptionsSection, faultsSection } from "./faults.ts";
 import { rulesSection } from "./heat-map.ts";
 import { html, Markup } from "./html.ts";
 import { mutantsSection, mutationHeadline, renderMutationHeader } from "./mutants.ts";
-import { describeSettings, notesSection, renderHeader, suitesSection } from "./overview.ts";
+import {
+  describeSettings,
+  notesSection,
+  reasonsSection,
+  renderHeader,
+  renderRemarks,
+  suitesSection,
+} from "./overview.ts";
 import { findingsSection, propertiesSection } from "./properties.ts";
 import { SCRIPT } from "./script.ts";
 import { situationsSection } from "./situations.ts";
@@ -41,13 +48,17 @@ export function renderCampaignPage(
 ): string {
   const totals = campaignTotals(result);
   const growths = result.suites.map((suite) => coverageGrowthOf(suite, result.shard));
+  const code = codeSection(result, baseline, sourceOf, mutation?.mutants);
+  const properties = propertiesSection(result);
+  const isOfUser = result.suites.some(({ tested }) => tested === "user");
   const first = [
+    reasonsSection(result),
     failuresSection(result, baseline, linkTo),
     errorsSection(result),
     undecidedSection(result),
     changeSection(result),
     mutation === undefined ? null : mutantsSection(mutation),
-    suitesSection(result, totals, growths),
+    ...(isOfUser ? [properties, code] : []),
   ];
   const sideBySide = [
     isVerification(result) ? null : rulesSection(result, baseline),
@@ -55,8 +66,7 @@ export function renderCampaignPage(
   ];
   const last = [
     growthSection(result, growths),
-    codeSection(result, baseline, sourceOf, mutation?.mutants),
-    propertiesSection(result),
+    ...(isOfUser ? [] : [code, properties]),
     answersSection(result),
     isVerification(result) ? null : faultsSection(result),
     findingsSection(result),
@@ -72,9 +82,10 @@ export function renderCampaignPage(
 <title>${mutation ? mutationHeadline(mutation) : VERDICTS[result.verdict].word}: ${result.suites.map(({ suite }) => suite).join(", ")} · seatrial</title>
 <style>${new Markup(STYLE)}</style><script>${new Markup(SCRIPT)}</script></head>
 <body><div class="top"><div><b>seatrial</b><span class="note">${describeSettings(result)}</span><nav>${links}</nav></div></div>
-<main>${mutation ? renderMutationHeader(mutation, result) : renderHeader(result, totals, baseline)}
+<main>${mutation ? renderMutationHeader(mutation, result) : renderHeader(result, totals)}
+${renderSection(suitesSection(result, totals, growths))}${renderRemarks(result, baseline)}
 ${first.map(renderSection)}<div class="columns">${sideBySide.map(renderSection)}</div>${last.map(renderSection)}</main>
-<footer class="note">Took ${formatSeconds(result.wallSeconds)} with ${pluralize(result.workers, "worker")} · seatrial ${result.seatrial} · Node.js ${result.node}${result.runs > 0 && !isVerification(result) && ` · hash of all runs ${result.hashOfAllSearches ?? result.hash}`}</footer>
+<footer class="note">Took ${formatSeconds(result.wallSeconds)} with ${pluralize(result.workers, "worker")}${!isVerification(result) && ` · profile ${result.profile}`} · seatrial ${result.seatrial} · Node.js ${result.node}${result.runs > 0 && !isVerification(result) && ` · hash of all runs ${result.hashOfAllSearches ?? result.hash}`}</footer>
 </body></html>
 `.text;
 }

@@ -8,6 +8,7 @@ import {
 } from "../../../engine/harness/results/mutation.ts";
 import type { CampaignResult } from "../../../engine/harness/results/result.ts";
 import { formatCount } from "../../../engine/narration/numbers.ts";
+import { truncate } from "../../../engine/narration/text.ts";
 import { fraction, percent } from "../../../engine/reporters/coverage/share.ts";
 import { describeComparison, describeLosses } from "../../../engine/reporters/mutation/comparison.ts";
 import {
@@ -44,9 +45,9 @@ export function renderMutationHeader(result: MutationResult, campaign: CampaignR
   );
   const losses = comparison === undefined ? [] : describeLosses(comparison).map((loss) => html`<p>${loss}</p>`);
   return html`<header><div class="verdict"><div><h1 class="${tone}">${mutationHeadline(result)}</h1>
-<p>Without mutants: ${VERDICTS[campaign.verdict].word.toLowerCase()} ${campaign.extent}</p></div></div>
+<p>Without mutants: ${VERDICTS[campaign.verdict].word.toLowerCase()} ${truncate(campaign.extent ?? "", 200)}</p></div></div>
 <dl class="figures">${figures}</dl></header>
-${losses.length > 0 && html`<div class="reasons">${losses}</div>`}`;
+${losses.length > 0 && html`<div class="reasons bounded">${losses}</div>`}`;
 }
 
 /** Builds the section that lists the mutants by outcome. The surviving mutants come first, and are unfolded. */

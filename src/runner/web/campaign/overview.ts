@@ -1,31 +1,69 @@
+import { fullLinesOf } from "../../../engine/checkers/remark-lines.ts";
 import type { CampaignResult, SuiteResult } from "../../../engine/harness/results/result.ts";
-import { sideSearchesOf } from "../../../engine/harness/results/search-results.ts";
 import { caveatsOf, footnotesOf } from "../../../engine/harness/verdict/caveats.ts";
 import { describeTested } from "../../../engine/harness/verdict/extent.ts";
 import { remediesOf } from "../../../engine/harness/verdict/verdict.ts";
 import { isVerification, statesOf, whyUnverified } from "../../../engine/harness/verdict/verification.ts";
 import { formatCount, pluralize } from "../../../engine/narration/numbers.ts";
+import { truncate } from "../../../engine/narration/text.ts";
 import { describeChanges, gapsOf } from "../../../engine/reporters/coverage/gaps.ts";
 import type { CoverageGrowth } from "../../../engine/reporters/coverage/growth.ts";
 import { percent, type Share } from "../../../engine/reporters/coverage/share.ts";
 import { suiteTotals, type Totals } from "../../../engine/reporters/coverage/totals.ts";
 import { formatSeconds, shortNumber } from "../../../engine/reporters/format.ts";
+import { sumBy } from "../../../engine/simulator/collections.ts";
+import { renderUnexecuted } from "./change.ts";
 import { renderSparkline } from "./curves.ts";
 import { type Content, html, type Markup } from "./html.ts";
 import { renderBadge, renderFolded, renderShare, type Section, VERDICTS } from "./widgets.ts";
 
-/** The verdict with its reasons, and the main figures. */
-export function renderHeader(result: CampaignResult, totals: Totals, baseline: CampaignResult | undefined): Markup {
-  const { word, mark, tone } = VERDICTS[result.verdict];
-  const reasons = [...(result.reasons ?? []), ...remediesOf(result)].map((reason) => html`<p>${reason}</p>`);
+/** The verdict, the changes that no run has executed, and the main figures. Its height is bounded. */
+export function renderHeader(result: CampaignResult, totals: Totals): Markup {
+  const { mark, tone } = VERDICTS[result.verdict];
   return html`<header>
 <div class="verdict"><span class="mark ${tone}" aria-hidden="true">${mark}</span><div>
-<h1 class="${tone}">${word}${result.extent !== undefined && html` <small>${result.extent}</small>`}</h1><p>${describeOutcome(result)}</p></div></div>
+<h1 class="${tone}">${renderHeading(result)}</h1><p>${describeOutcome(result)}</p></div></div>
 ${renderFigures(result, totals)}
 </header>
-${reasons.length > 0 && html`<div class="reasons">${renderFolded(reasons, 6)}</div>`}
-${caveatsOf(result).map((caveat) => html`<p class="part">${caveat}</p>`)}
-${baseline !== undefined && html`<p class="note">Baseline: profile ${baseline.profile}, seed ${baseline.seed}, ${pluralize(baseline.runs, "run")}. ${describeChanges(gapsOf(result, baseline))}</p>`}`;
+${renderUnexecuted(result)}${renderFirstReason(result)}`;
+}
+
+/** The verdict, with the page's one count of runs. */
+function renderHeading({ verdict, suites }: CampaignResult): Content {
+  const { word } = VERDICTS[verdict];
+  const runs = sumBy(suites, runsOf);
+  const count = isVerification({ suites }) ? pluralize(runs, "search", "searches") : pluralize(runs, "run");
+  return html`${word} <small>${verdict === "holds" ? "in" : "after"} ${count}</small>`;
+}
+
+function runsOf({ runs, corpus }: SuiteResult): number {
+  return runs + corpus;
+}
+
+/** One line with the first reason for the verdict. All of them follow the table. */
+function renderFirstReason({ reasons = [] }: CampaignResult): Content {
+  const more = reasons.length > 1 ? `${reasons.length - 1} more` : "Details";
+  return (
+    reasons.length > 0 &&
+    html`<p class="reasons line"><span>${truncate(reasons[0]!, 300)}</span><a href="#reasons">${more}</a></p>`
+  );
+}
+
+/** Builds the section with the reasons for a verdict, and their remedies. */
+export function reasonsSection(result: CampaignResult): Section | null {
+  const reasons = [...(result.reasons ?? []), ...remediesOf(result)].map((reason) => html`<p>${reason}</p>`);
+  if (reasons.length === 0) return null;
+  return { id: "reasons", title: "Reasons", body: html`<div class="reasons">${renderFolded(reasons, 6)}</div>` };
+}
+
+/** Renders the limits of the verdict, folded, and the comparison with a baseline. */
+export function renderRemarks(result: CampaignResult, baseline: CampaignResult | undefined): Markup {
+  const extent = result.extent === undefined ? [] : fullLinesOf([`The verdict applies ${result.extent}.`]);
+  const items = [...extent, ...caveatsOf(result)].map((text) => html`<p class="item">${text}</p>`);
+  const [first] = caveatsOf(result, true);
+  const summary = html`<summary>${pluralize(items.length, "remark")}${first !== undefined && html` <span class="part">${first}</span>`}</summary>`;
+  return html`${items.length > 0 && html`<details id="remarks" class="more">${summary}<div class="card">${items}</div></details>`}
+${baseline !== undefined && html`<p class="note">Compared with the baseline (seed ${baseline.seed}): ${describeChanges(gapsOf(result, baseline))}</p>`}`;
 }
 
 function describeOutcome({ suites, violations, preexisting = [], knownFindings, faults }: CampaignResult): Content {
@@ -61,20 +99,12 @@ function describeOutcome({ suites, violations, preexisting = [], knownFindings, 
 }
 
 function renderFigures({ virtualSeconds, suites }: CampaignResult, totals: Totals): Markup {
-  const runs = suites.reduce((sum, suite) => sum + suite.runs + suite.corpus, 0);
   const faults = suites.flatMap((suite) => Object.values(suite.faults)).reduce((sum, each) => sum + each, 0);
   const figure = (value: string, label: string): Markup => html`<div><dt>${label}</dt><dd>${value}</dd></div>`;
   const share = (value: Share, label: string): Content => value.total > 0 && figure(percent(value), label);
   const effort = isVerification({ suites })
-    ? [figure(formatCount(runs), runs === 1 ? "search" : "searches"), figure(formatCount(statesOf(suites)), "states")]
-    : [
-        figure(formatCount(runs), runs === 1 ? "run" : "runs"),
-        ...sideSearchesOf(suites).map(({ attempts, noun }) =>
-          figure(formatCount(attempts), attempts === 1 ? noun : `${noun}s`),
-        ),
-        figure(formatSeconds(virtualSeconds), "simulated"),
-        figure(formatCount(faults), "faults injected"),
-      ];
+    ? [figure(formatCount(statesOf(suites)), "states")]
+    : [figure(formatSeconds(virtualSeconds), "simulated"), figure(formatCount(faults), "faults injected")];
   return html`<dl class="figures">${[
     ...effort,
     share(totals.situations, "of situations"),
@@ -91,10 +121,9 @@ export function notesSection(result: CampaignResult): Section | null {
 }
 
 /** The settings that identify the campaign. */
-export function describeSettings({ profile, seed, schedule, manifests, shard, suites }: CampaignResult): string {
+export function describeSettings({ seed, schedule, manifests, shard, suites }: CampaignResult): string {
   if (isVerification({ suites })) return "exhaustive search within bounds";
   return [
-    `profile ${profile}`,
     `seed ${seed}`,
     ...(schedule === undefined ? [] : [`schedule ${schedule}`]),
     ...(manifests === undefined ? [] : [`manifests ${manifests}`]),
@@ -121,14 +150,14 @@ export function suitesSection(
     const sizes = suite.verification
       ? html`<td class="number">${formatCount(statesOf([suite]))}</td>`
       : html`<td class="number wide">${formatCount(suite.corpus)}</td><td class="number wide">${shortNumber(suite.events)}</td>`;
-    return html`<tr><th scope="row">${suite.suite}</th><td>${renderBadge(word.toLowerCase(), tone)}</td>
-<td class="number">${formatCount(suite.runs + suite.corpus)}</td>${sizes}
+    return html`<tr><th scope="row">${truncate(suite.suite)}</th><td>${renderBadge(word.toLowerCase(), tone)}</td>
+<td class="number">${formatCount(runsOf(suite))}</td>${sizes}
 ${measures.map((measure) => html`<td>${renderShare(shares[measure])}</td>`)}${hasCurves && html`<td class="wide">${curve}</td>`}</tr>`;
   };
   const counts = isVerification({ suites })
     ? html`<th class="number">Searches</th><th class="number">States</th>`
     : html`<th class="number">Runs</th>
-<th class="number wide" title="The runs of named scenarios and earlier failures, which come before the generated runs">From files</th><th class="number wide">Events</th>`;
+<th class="number wide" title="How many of the runs are saved scenarios, such as earlier failures">Saved</th><th class="number wide">Events</th>`;
   const head = html`<tr><th>Suite</th><th>Verdict</th>${counts}
 ${measures.map((measure) => html`<th class="capital">${measure}</th>`)}${hasCurves && html`<th class="wide">Last new behaviour</th>`}</tr>`;
   return {

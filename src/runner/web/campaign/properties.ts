@@ -2,6 +2,7 @@ import { describeAffected } from "../../../engine/harness/edits/known-findings.t
 import type { CampaignResult, SuiteResult } from "../../../engine/harness/results/result.ts";
 import { isLivenessUnchecked } from "../../../engine/harness/verdict/counters.ts";
 import { isVerification, whyUnverified } from "../../../engine/harness/verdict/verification.ts";
+import { propertyNameIn } from "../../../engine/narration/property-names.ts";
 import { describeOccurrences, nameOfFinding } from "../../../engine/reporters/known-findings.ts";
 import { groupBy } from "../../../engine/simulator/collections.ts";
 import { html, type Markup } from "./html.ts";
@@ -34,13 +35,17 @@ function renderSuiteProperties(suite: SuiteResult, isOpen: boolean): Markup {
   const properties = suite.properties
     .filter(({ kind }) => kind !== "sometimes")
     .map((property) => ({ ...property, status: statusOf(property, suite) }))
-    .sort((a, b) => order.indexOf(a.status) - order.indexOf(b.status));
+    .sort(
+      (a, b) =>
+        order.indexOf(a.status) - order.indexOf(b.status) ||
+        Number(a.isImplicit ?? false) - Number(b.isImplicit ?? false),
+    );
   const counts = [...groupBy(properties, ({ status }) => status)].map(
     ([status, { length }]) => html` ${renderBadge(`${status}: ${length}`, TONES[status as Status])}`,
   );
   const rows = properties.map(
     ({ id, kind, source, status }) =>
-      html`<div class="property"><span>${renderBadge(status, TONES[status])}</span><span>${id} <small>${kind}</small></span><span class="faint">${source}</span></div>`,
+      html`<div class="property"><span>${renderBadge(status, TONES[status])}</span><span>${propertyNameIn(suite, id)} <small>${kind}</small></span><span class="faint">${source}</span></div>`,
   );
   return html`<details class="item"${isOpen && html` open`}><summary><b>${suite.suite}</b>${counts}</summary>${rows}</details>`;
 }
@@ -51,7 +56,7 @@ export function propertiesSection({ suites }: CampaignResult): Section {
     label: "Properties",
     title: "Properties",
     note: isVerification({ suites })
-      ? "These results apply only within the bounds at the top of this page."
+      ? "These results apply only within the bounds that the remarks state."
       : html`Invariants (<code>always</code>) are checked at every step, and liveness (<code>eventually</code>) after the faults have stopped.`,
     body: html`<div class="card">${suites.map((suite) => renderSuiteProperties(suite, suites.length === 1))}</div>`,
   };

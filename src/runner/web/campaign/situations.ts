@@ -2,6 +2,7 @@ import type { CampaignResult } from "../../../engine/harness/results/result.ts";
 import { countRuns } from "../../../engine/harness/verdict/verdict.ts";
 import { isVerification } from "../../../engine/harness/verdict/verification.ts";
 import { formatCount } from "../../../engine/narration/numbers.ts";
+import { propertyNameIn } from "../../../engine/narration/property-names.ts";
 import { changeOf, findSuite, isRequired } from "../../../engine/reporters/coverage/gaps.ts";
 import { situationsOf } from "../../../engine/reporters/situations.ts";
 import { html } from "./html.ts";
@@ -27,7 +28,8 @@ export function situationsSection(result: CampaignResult, baseline: CampaignResu
   const items = situations
     .sort((a, b) => a.rank - b.rank || a.runs - b.runs || a.rate - b.rate)
     .map(({ suite, id, runs, change, rate }) => {
-      const [, area, name = id] = /^(.*?)\/sometimes\/(.+)$/.exec(id) ?? [];
+      const shown = propertyNameIn(suite, id);
+      const [, area, name = shown] = /^(.*?)\/sometimes\/(.+)$/.exec(shown) ?? [];
       const required = runs === 0 && isRequired(suite, id) && html` ${renderBadge("required", "bad")}`;
       const first = suite.firstReached?.[id];
       const total = suite.runs + suite.corpus;

@@ -1,5 +1,6 @@
 /** Workloads, in which a user creates, edits, deletes and re-creates custom resources or other objects. */
 import type { KubeObject } from "../../../../../models/machinery/kinds/index.ts";
+import { type Remark, remark } from "../../../../engine/checkers/remarks.ts";
 import { type Arbitrary, fc } from "../../../../engine/harness/suite/fast-check.ts";
 import { joinNames } from "../../../../engine/narration/text.ts";
 import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
@@ -46,7 +47,7 @@ export interface ResourceWorkloads {
   /** Describes the samples that neither a workload nor the manifests apply, each with the reason. */
   readonly unusedSamples: readonly string[];
   /** Remarks about what the workloads do not cover. */
-  readonly remarks: readonly string[];
+  readonly remarks: readonly Remark[];
 }
 
 /**
@@ -107,12 +108,8 @@ export function resourceWorkloads(
   const edited = subjects.filter((one) => wanted.size === 0 || wanted.has(one));
   const others = subjects.filter((one) => !edited.includes(one));
   const remarks = [
-    ...(others.length === 0
-      ? []
-      : [`no workload edits ${joinNames(others.map(labelOf), 3)} of the manifests, which no sample names`]),
-    ...(unused.length === 0
-      ? []
-      : [`no workload creates ${joinNames(unused, unused.length)}, of which there is no sample`]),
+    ...(others.length === 0 ? [] : [remark("operator/unedited", others.map(labelOf))]),
+    ...(unused.length === 0 ? [] : [remark("operator/kinds-without-sample", unused)]),
   ];
   const generated = edited.length === 0 ? null : generatedWorkload(edited);
   const copies = copiesOf(edited);

@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import type { Pod } from "../../../../../models/machinery/kinds/index.ts";
+import { sentenceOf } from "../../../../engine/checkers/remarks.ts";
 import { containerSettings } from "./container-settings.ts";
 
 const settingsOf = (container: object) =>
@@ -17,7 +18,7 @@ test.each([
   [`--escaped=$\${A:=1}`, `--escaped=\${A:=1}`, /^$/],
 ])("the argument %s becomes %s", (given, expected, remark) => {
   const { args, remarks } = settingsOf({ args: [given], env: [{ name: "OWN", value: "1" }] });
-  expect([args, remarks.join()]).toEqual([[expected], expect.stringMatching(remark)]);
+  expect([args, remarks.map(sentenceOf).join()]).toEqual([[expected], expect.stringMatching(remark)]);
 });
 
 test("a variable gets a default only if the placeholder is its whole value", () => {

@@ -2,6 +2,7 @@
 import type { Container, KubeObject, Pod, StringMap } from "../../../../../models/machinery/kinds/index.ts";
 import { valueAt } from "../../../../../models/machinery/meta.ts";
 import { milliValue } from "../../../../../models/machinery/quantity.ts";
+import { type Remark, remark } from "../../../../engine/checkers/remarks.ts";
 import { mainContainerOf } from "./deployment.ts";
 
 export interface ContainerSettings {
@@ -11,7 +12,7 @@ export interface ContainerSettings {
   readonly files: StringMap;
   readonly mountPaths: readonly string[];
   /** Remarks about settings that the container asks for but does not get. */
-  readonly remarks: readonly string[];
+  readonly remarks: readonly Remark[];
 }
 
 interface Reference {
@@ -52,15 +53,13 @@ export function containerSettings(
   secretFiles: (name: string, mountPath: string) => StringMap | null,
 ): ContainerSettings {
   const container = mainContainerOf(pod);
-  const remarks: string[] = [];
+  const remarks: Remark[] = [];
   const dataOf = (kind: string, { name, optional }: Reference): StringMap => {
     const object = objects.find(
       (one) => one.kind === kind && one.metadata.name === name && one.metadata.namespace === pod.metadata.namespace,
     );
-    if (object === undefined && optional !== true)
-      remarks.push(`the operator gets nothing from the missing ${kind} ${name}`);
-    else if (object !== undefined && kind === "Secret")
-      remarks.push(`the operator gets *** for the values of the Secret ${name}`);
+    if (object === undefined && optional !== true) remarks.push(remark("operator/missing-setting", `${kind} ${name}`));
+    else if (object !== undefined && kind === "Secret") remarks.push(remark("operator/masked-secret", name));
     return object === undefined ? {} : contentOf(object);
   };
   const filesOf = (source: VolumeSource, mountPath: string): StringMap => {
@@ -85,8 +84,7 @@ export function containerSettings(
   });
   const env = environmentOf(pod, container, dataOf, remarks);
   const args = argumentsOf(container)?.map((text) => expanded(withDefaults(text, env, remarks), env));
-  if (args === undefined)
-    remarks.push("the operator's container starts a shell, so the program gets no arguments from it");
+  if (args === undefined) remarks.push(remark("operator/shell"));
   const mountPaths = mounts.map(({ mountPath }) => mountPath);
   return { args: args ?? [], env, files: Object.fromEntries(files), mountPaths, remarks };
 }
@@ -103,7 +101,7 @@ function environmentOf(
   pod: Pod,
   container: Container,
   dataOf: (kind: string, reference: Reference) => StringMap,
-  remarks: string[],
+  remarks: Remark[],
 ) {
   const env: Record<string, string> = {};
   type Source = { prefix?: string; configMapRef?: Reference; secretRef?: Reference };
@@ -137,14 +135,14 @@ function isPlaceholder(value: string): boolean {
  * Replaces placeholders by their defaults, as clusterctl does before it applies manifests. Those that name a variable
  * of `env` stay, because the program may expand them itself.
  */
-function withDefaults(text: string, env: StringMap, remarks: string[]): string {
+function withDefaults(text: string, env: StringMap, remarks: Remark[]): string {
   return text.replace(PLACEHOLDER, (all, name: string, fallback?: string) => {
     if (Object.hasOwn(env, name)) return all;
     const what =
       fallback === undefined
         ? `the operator gets the text ${all}, which has no default`
         : `the operator gets the default of ${name}, a placeholder in its manifest`;
-    remarks.push(`${what}, unless the option args or env overrides it`);
+    remarks.push(remark("operator/placeholder", name, what));
     return fallback ?? all;
   });
 }

@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import type { KubeObject } from "../../../../../models/machinery/kinds/index.ts";
+import { sentenceOf } from "../../../../engine/checkers/remarks.ts";
 import { findDeployment, guessOtherOperator, podOf, remarksOfChoice } from "./deployment.ts";
 
 const labelled = (...names: readonly string[]) =>
@@ -15,7 +16,8 @@ test("of several Deployments, the only one that is named like an operator is cho
 });
 
 test("a choice by the name says what else could be meant", () => {
-  const remarksOf = (objects: readonly KubeObject[]) => remarksOfChoice(objects, findDeployment(objects)!);
+  const remarksOf = (objects: readonly KubeObject[]) =>
+    remarksOfChoice(objects, findDeployment(objects)!).map(sentenceOf);
   expect(remarksOf(labelled("shop-server", "shop-controller"))).toEqual([
     expect.stringMatching(/in place of the Deployment default\/shop-controller, .* default\/shop-server instead$/),
   ]);

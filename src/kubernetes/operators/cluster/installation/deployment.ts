@@ -6,6 +6,7 @@ import type { Container, Deployment, KubeObject, Pod } from "../../../../../mode
 import { annotationOf, keyOf, valueAt } from "../../../../../models/machinery/meta.ts";
 import type { AccountName } from "../../../../../models/machinery/users.ts";
 import { DEFAULT_CONTAINER_ANNOTATION } from "../../../../../models/machinery/well-known.ts";
+import { type Remark, remark } from "../../../../engine/checkers/remarks.ts";
 import { printable } from "../../../../engine/narration/text.ts";
 
 /** The other kinds that may run an operator. They have a selector and a pod template, like a Deployment. */
@@ -49,11 +50,10 @@ export function guessOtherOperator(objects: readonly KubeObject[]): string | nul
 /**
  * Returns a remark that lists the other candidates, if the operator's Deployment was chosen only because of its name.
  */
-export function remarksOfChoice(objects: readonly KubeObject[], chosen: Deployment): readonly string[] {
+export function remarksOfChoice(objects: readonly KubeObject[], chosen: Deployment): readonly Remark[] {
   const others = candidatesAmong(ofKinds(objects), objects).filter((one) => one !== chosen);
   if (others.length === 0) return [];
-  const choice = `the program runs in place of the Deployment ${keyOf(chosen)}, because of its name`;
-  return [printable(`${choice}; the option deployment can choose ${others.map(keyOf).join(" or ")} instead`)];
+  return [remark("operator/chosen-deployment", keyOf(chosen), others.map(keyOf).join(" or "))];
 }
 
 function ofKinds(objects: readonly KubeObject[], kinds = ["Deployment"]): readonly Deployment[] {

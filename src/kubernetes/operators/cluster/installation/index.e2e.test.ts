@@ -4,6 +4,7 @@ import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, onTestFinished, test } from "vitest";
+import { sentenceOf } from "../../../../engine/checkers/remarks.ts";
 import { installOperator } from "./index.ts";
 
 const CONFIG = new URL("../../../../../examples/go/operator/config", import.meta.url);
@@ -25,7 +26,7 @@ describe.runIf(canRender)("a kubebuilder config folder", () => {
       objects.flatMap(({ kind, metadata }) => (pattern.test(kind) ? metadata.name : []));
     expect(namesOf(/Deployment|Certificate|Issuer|Monitor/)).toEqual([]);
     expect(namesOf(/Secret|StorageClass/)).toEqual(["webhook-server-cert", "standard", "fast"]);
-    expect(remarks).toEqual(["the cluster has no Prometheus operator, and so no ServiceMonitor"]);
+    expect(remarks.map(sentenceOf)).toEqual(["the cluster has no Prometheus operator, and so no ServiceMonitor"]);
     const certificate = new X509Certificate(files["/tmp/k8s-webhook-server/serving-certs/tls.crt"]!);
     expect(certificate.verify(new X509Certificate(authority).publicKey)).toBe(true);
     expect(certificate.checkHost("vaults-webhook-service.vaults-system.svc")).toBeDefined();
@@ -41,7 +42,7 @@ describe.runIf(canRender)("a kubebuilder config folder", () => {
     writeFileSync(join(config, "samples/wrong.yaml"), "kind: [");
     expect(installOperator("vaults", { objects: [], manifests: [config] }, {}, "go")).toMatchObject({
       samples: [{ kind: "Vault" }],
-      remarks: [expect.stringMatching("read file by file")],
+      remarks: [{ kind: "operator/samples-by-file" }],
       unusableSamples: [expect.stringMatching("with a mistake: .*wrong.yaml")],
     });
   });

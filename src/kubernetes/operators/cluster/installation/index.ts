@@ -11,7 +11,8 @@ import { annotationOf, keyOf, valueAt, withMeta } from "../../../../../models/ma
 import { parseApiVersion } from "../../../../../models/machinery/resources.ts";
 import type { AccountName } from "../../../../../models/machinery/users.ts";
 import { DEFAULT_STORAGE_CLASS_ANNOTATION } from "../../../../../models/machinery/well-known.ts";
-import { joinNames, printable } from "../../../../engine/narration/text.ts";
+import { distinctRemarks, type Remark, remark } from "../../../../engine/checkers/remarks.ts";
+import { printable } from "../../../../engine/narration/text.ts";
 import { groupBy } from "../../../../engine/simulator/collections.ts";
 import { inheritOrCompute } from "../../../../os/inherited.ts";
 import { readImageFiles, withoutMounted } from "../../../../programs/sandbox/image-files.ts";
@@ -71,7 +72,7 @@ export interface Installation {
   readonly settingsOf: ((id: ProcessId) => Pick<ContainerSettings, "args" | "env" | "files"> & Authority) | null;
   /** The contents of the option `files` that no volume hides, by path. */
   readonly imageFiles: StringMap;
-  readonly remarks: readonly string[];
+  readonly remarks: readonly Remark[];
   /** Renders the manifests again, and describes the fields that have changed. Returns null if none has. */
   readonly describeVaryingInput: () => string | null;
 }
@@ -212,8 +213,8 @@ function fitted(
     imageFiles: withoutMounted(imageFiles, settings.mountPaths),
     remarks: [
       ...read.remarks,
-      ...new Set(settings.remarks),
-      ...(leftOut.length === 0 ? [] : [`the cluster has no Prometheus operator, and so no ${joinNames(leftOut)}`]),
+      ...distinctRemarks(settings.remarks),
+      ...(leftOut.length === 0 ? [] : [remark("operator/no-prometheus", leftOut)]),
     ],
   };
 }

@@ -1,5 +1,6 @@
 import type { KubeObject } from "../../../../../models/machinery/kinds/index.ts";
 import { keyOf, withoutMeta } from "../../../../../models/machinery/meta.ts";
+import { type Remark, remark } from "../../../../engine/checkers/remarks.ts";
 import { joinNames } from "../../../../engine/narration/text.ts";
 import { differingFields } from "../../../../engine/simulator/collections.ts";
 import { displayPath } from "../../../../os/files.ts";
@@ -27,12 +28,15 @@ export interface ReadManifests {
   /** The objects of the option `samples`, or else those in the `samples` folders of kubebuilder projects. */
   readonly samples: readonly KubeObject[];
   readonly isKubebuilder: boolean;
-  readonly remarks: readonly string[];
+  readonly remarks: readonly Remark[];
   /** Describes the samples that are left out, each with the reason. */
   readonly unusableSamples: readonly string[];
 }
 
-type Notes = Record<"remarks" | "unusableSamples", string[]>;
+interface Notes {
+  readonly remarks: Remark[];
+  readonly unusableSamples: string[];
+}
 
 /**
  * Reads and validates the manifests of a simulation.
@@ -46,7 +50,7 @@ export function readSimulationManifests(
   { helm = {}, samples: given = [] }: { readonly helm?: ChartOptions; readonly samples?: readonly Sample[] } = {},
 ): ReadManifests {
   const projects = paths.map(kubebuilderConfigAt);
-  const remarks: string[] = [];
+  const remarks: Remark[] = [];
   const files = [
     ...inCode.map((object, i) => ({ path: `objects[${i}]`, text: JSON.stringify(object, null, 2) })),
     ...paths.flatMap((path, i) =>
@@ -121,7 +125,7 @@ function samplesAt(path: string, notes: Notes): readonly KubeObject[] {
   } catch (error) {
     const files = kustomizationIn(path) === null ? [] : sampleFilesIn(path);
     const [mistake] = (error as Error).message.split("\n");
-    if (files.length > 0) notes.remarks.push(`samples are read file by file: ${mistake}`);
+    if (files.length > 0) notes.remarks.push(remark("operator/samples-by-file", "", mistake));
     else notes.unusableSamples.push(`the samples of a file with a mistake: ${mistake}`);
     return files.flatMap((file) => samplesAt(file, notes));
   }
@@ -131,7 +135,7 @@ function samplesAt(path: string, notes: Notes): readonly KubeObject[] {
  * Returns the manifest files of a kubebuilder project's first installation that the API server would accept. If none is
  * valid, uses the first one, so that its errors are reported.
  */
-function filesOfProject({ installations, definitions }: KubebuilderConfig, remarks: string[]): readonly ManifestFile[] {
+function filesOfProject({ installations, definitions }: KubebuilderConfig, remarks: Remark[]): readonly ManifestFile[] {
   const rendered = new Map<string, readonly ManifestFile[]>();
   const isValid = (path: string) => {
     try {
@@ -143,10 +147,7 @@ function filesOfProject({ installations, definitions }: KubebuilderConfig, remar
   };
   const first = installations[0]!;
   const chosen = (installations.length > 1 ? installations.find(isValid) : first) ?? first;
-  if (chosen !== first)
-    remarks.push(
-      `the operator is installed from ${displayPath(chosen)}, because ${displayPath(first)} cannot be applied`,
-    );
+  if (chosen !== first) remarks.push(remark("operator/other-installation", displayPath(chosen), displayPath(first)));
   const files = rendered.get(chosen) ?? filesAt(chosen);
   // Some projects install their CustomResourceDefinitions in a separate step.
   const hasDefinitions = files.some(({ text }) => /^kind: CustomResourceDefinition$/m.test(text));

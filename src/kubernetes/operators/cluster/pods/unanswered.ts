@@ -1,5 +1,6 @@
 import type { MachineTypes } from "../../../../../models/kernel/index.ts";
 import type { Property } from "../../../../engine/checkers/property.ts";
+import { remark } from "../../../../engine/checkers/remarks.ts";
 import { combineMonitors } from "../../../../engine/checkers/shared-monitor.ts";
 import { printable } from "../../../../engine/narration/text.ts";
 import type { PodAnswers, RunAnswers } from "./answers.ts";
@@ -50,7 +51,10 @@ export function guardUnanswered<T extends MachineTypes>(property: Property<T>): 
       });
       let stillPending: string | null = null;
       const atEnd = () => void (stillPending !== null && undecided(stillPending));
-      const monitor = combineMonitors(own, { atEnd, remarks: unanswered });
+      const monitor = combineMonitors(own, {
+        atEnd,
+        remarks: () => unanswered().map((call) => remark("container/unanswered", call)),
+      });
       if (monitor.pending === undefined) return monitor;
       return {
         ...monitor,

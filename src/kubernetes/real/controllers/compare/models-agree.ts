@@ -1,11 +1,9 @@
 import { CONTROLLERS } from "../../../../../models/controllers/controllers.ts";
 import type { ClusterProperty } from "../../../../../properties/cluster/cluster-property.ts";
 import { GARBAGE_COLLECTOR } from "../../../../../properties/workloads/lifecycle/owners.ts";
+import { remark } from "../../../../engine/checkers/remarks.ts";
 import { REAL_CONTROLLERS, type RealManagerState } from "../manager.ts";
 import { Shadow } from "./shadow.ts";
-
-const SKIPPED =
-  "some syncs were not compared with the model: those of the garbage collector, those for the pods that no Job counts, and those of an object after a failed read, after a failure among parallel requests, or after the two had chosen different pods to delete";
 
 export const modelsAgree: ClusterProperty = {
   id: "real/models-agree",
@@ -50,7 +48,7 @@ export const modelsAgree: ClusterProperty = {
           }
         }
       },
-      remarks: () => (hasSkipped ? [SKIPPED] : []),
+      remarks: () => (hasSkipped ? [remark("comparison/partial")] : []),
     };
   },
 };

@@ -3,6 +3,7 @@
 import { spawn } from "node:child_process";
 import process from "node:process";
 import { createInterface } from "node:readline";
+import { LOG_SILENCE_MS_MAX } from "../../../../os/heartbeat-thread.mjs";
 
 /**
  * The progress of a build so far. It is carried over between runs of `go build`, because one build may run that command
@@ -26,10 +27,19 @@ const [state, command, ...args] = process.argv.slice(2);
 const { label, startedMs, total, ...before } = JSON.parse(state!) as ProgressState;
 const { isTTY } = process.stderr;
 const CLEAR_LINE = "\r\x1b[K";
-const INTERVAL_MS = isTTY ? 500 : 4000;
+const INTERVAL_MS = 500;
+const FIRST_LINE_MS = 4000;
+
+/** Returns when a log gets its next line: after 4, 16, 64 and 256 s of the build, and then every five minutes. */
+function nextLineMs(elapsedMs: number): number {
+  let dueMs = FIRST_LINE_MS;
+  while (dueMs <= elapsedMs) dueMs += Math.min(3 * dueMs, LOG_SILENCE_MS_MAX);
+  return dueMs;
+}
 
 let { compiled } = before;
 let output = "";
+let dueMs = nextLineMs(Date.now() - startedMs);
 
 const go = spawn(command!, args, { stdio: ["ignore", "ignore", "pipe"] });
 createInterface(go.stderr).on("line", (line) => {
@@ -38,7 +48,10 @@ createInterface(go.stderr).on("line", (line) => {
 });
 
 const timer = setInterval(() => {
-  const text = `${label}: compiled ${Math.min(compiled, total)} of at most ${total} packages in ${Math.round((Date.now() - startedMs) / 1000)} s`;
+  const elapsedMs = Date.now() - startedMs;
+  if (!isTTY && elapsedMs < dueMs) return;
+  dueMs = nextLineMs(elapsedMs);
+  const text = `${label}: compiled ${Math.min(compiled, total)} of at most ${total} packages in ${Math.round(elapsedMs / 1000)} s`;
   process.stderr.write(isTTY ? CLEAR_LINE + text.slice(1 - process.stderr.columns) : `${text}\n`);
 }, INTERVAL_MS);
 
