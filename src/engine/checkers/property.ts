@@ -153,7 +153,8 @@ export interface Monitor<T extends MachineTypes> extends Observer<T> {
   isWaiting?(): boolean;
   /**
    * Returns sentences to show beside the verdict. Results count the runs in which each sentence occurs. Called once, at
-   * the end of the run.
+   * the end of the run. The ordinary screen has the beginning of the most frequent sentence, and `--verbose` has more.
+   * Only seatrial's own monitors return a `Remark`, which has a kind and a subject.
    */
   remarks?(): readonly (Remark | string)[];
   /**

@@ -46,7 +46,10 @@ export interface ReportHooks<T extends MachineTypes, S> {
   narrator?(): Narrator<T>;
   /** @internal Creates the recorders of the tables that precede the story of a violation. */
   overviews?(): readonly OverviewRecorder<T>[];
-  /** Returns sentences to show beside the verdict, about what this run, or every generated run, cannot cover. */
+  /**
+   * Returns sentences to show beside the verdict, about what this run, or every generated run, cannot cover. Only
+   * seatrial's own suites return a `Remark`, which has a kind and a subject.
+   */
   remarks?(scenario: S): readonly (Remark | string)[];
   /** @internal Remarks about the whole campaign, such as its kind, for a suite that has several kinds. */
   readonly campaign?: readonly Remark[];

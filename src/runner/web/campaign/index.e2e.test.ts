@@ -119,6 +119,34 @@ describe.skipIf(CHROMIUM === "")("the campaign page in a browser", () => {
     }
   });
 
+  test("no text of a result pushes the table of suites out of the first screen", async () => {
+    const texts = Array.from({ length: 200 }, (_, i) => `${i} ${"long line\n".repeat(300)}`);
+    const unexecuted = { file: "shop.js", line: 28, reached: 0, compared: 0, differed: 0, outside: 0 };
+    const change = {
+      ...{ runs: 9, reachingRuns: 1, differingRuns: 0, differingElsewhere: 0 },
+      ...{ values: [], addedFiles: [], removedFiles: [], obstacles: {} },
+      functions: ["refund", "pay", ...texts].map((name) => ({ ...unexecuted, name })),
+    };
+    const remarks = Object.fromEntries(texts.map((text) => [text, 1]));
+    const paying = { ...change, functions: [{ ...unexecuted, name: "pay", reached: 1 }] };
+    const suites = [
+      { ...SAMPLE_SUITE, suite: texts[0]!, remarks, change },
+      ...["b", "c", "d", "e"].map((suite) => sampleSuite({ suite, change: paying })),
+    ];
+    const flooded = { reasons: texts, extent: texts[0]!, manifests: texts[0]!, faults: SAMPLE.faults };
+    const result = { ...sampleCampaign(suites), ...flooded } as typeof RESULT;
+    const small = await browser.newPage({ viewport: { width: 1200, height: 700 } });
+    await small.setContent(renderCampaignPage(result, { sourceOf: () => null, linkTo: String }));
+    const table = (await small.locator("#suites table").boundingBox())!;
+    expect(table.y + table.height).toBeLessThan(700);
+    expect(await small.locator("#unexecuted").textContent()).toMatch(
+      /^No run executed 201 changed functions: refund \(shop.js:28\), 0 long/,
+    );
+    expect(await small.locator("#remarks .item:visible").count()).toBe(0);
+    await small.locator("#remarks summary").click();
+    expect(await small.locator("#remarks .item:visible").count()).toBeGreaterThan(5);
+  });
+
   test.each([390, 900, 1280])("is no wider than a window of %i px, with everything unfolded", async (width) => {
     await page.setViewportSize({ width, height: 800 });
     await page.evaluate('for (const each of document.querySelectorAll("details")) each.open = true');

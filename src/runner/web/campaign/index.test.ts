@@ -19,7 +19,7 @@ const FAILURE = SAMPLE_SUITE.violations[0]!;
 describe("the campaign page", () => {
   test("shows every part of a result that lacks the optional fields", () => {
     const page = render(SAMPLE);
-    expect(page).toContain('<h1 class="bad">Violated</h1>');
+    expect(page).toContain('<h1 class="bad">Violated <small>after 2,003 runs</small></h1>');
     expect(page).toContain('href="../reports/failures/raft-election-safety-12345678.json"');
     expect(textOf(page, "failures")).toContain(FAILURE.replay);
     expect(textOf(page, "undecided")).toContain("run 99: more than 20000000 events");
@@ -48,7 +48,7 @@ describe("the campaign page", () => {
 
   test("counts the runs of files, as the terminal does", () => {
     const page = render(sampleCampaign([sampleSuite({ runs: 250, corpus: 6 })]));
-    expect(page).toContain("<dt>runs</dt><dd>256</dd>");
+    expect(page).toContain("Holds <small>in 256 runs</small>");
     expect(textOf(page, "suites")).toContain("holds 256 6");
   });
 
@@ -67,7 +67,7 @@ describe("the campaign page", () => {
 
   test("gives the reasons of a verdict", () => {
     const page = render({ ...SAMPLE, verdict: "unknown", reasons: ["Part 2 of 4 is missing."] });
-    expect(page).toMatch(/Undecided<\/h1>.*Part 2 of 4 is missing\./s);
+    expect(page).toMatch(/Undecided <small>.*Part 2 of 4 is missing\..*<section id="suites">/s);
   });
 
   test("says that a property holds only if it was checked and decided", () => {
@@ -78,6 +78,15 @@ describe("the campaign page", () => {
     expect(statuses({ excused: 1000 })).toContain("not checked raft/leader-is-elected");
     expect(statuses({ verdict: "unknown" })).toContain("undecided: 3");
     expect(statuses({ verdict: "violated", violations: [FAILURE] })).toContain("violated raft/election-safety");
+  });
+
+  test("a user's properties have their names, and come before the rules", () => {
+    const properties = [{ id: "shop/paid-once", name: "paid once", kind: "always", source: "a test" }] as const;
+    const violations = [{ ...FAILURE, property: "shop/paid-once" }];
+    const page = render(sampleCampaign([sampleSuite({ tested: "user", properties, violations, coverage: SAMPLE_SUITE.coverage })]));
+    expect(textOf(page, "properties")).toContain("violated paid once");
+    expect(page).toContain("<h3>paid once");
+    expect(page).toMatch(/id="suites".*id="failures".*id="properties".*id="code".*id="rules"/s);
   });
 
   test("counts the runs since the last new behaviour", () => {

@@ -1,4 +1,5 @@
 import { describe, expect, test } from "vitest";
+import { sentenceOf } from "../../../../engine/checkers/remarks.ts";
 import { sampleArbitrary } from "../../../../engine/harness/suite/fast-check.ts";
 import type { ResourceStep } from "../../cluster/resource-steps.ts";
 import { editsOf } from "./edits.ts";
@@ -53,7 +54,7 @@ describe("workloads from samples", () => {
       { resource: "stores.example.com", namespace: "default", patch: { spec: { proxy: { enabled: true } } } },
       { patch: { spec: { proxy: null } } },
     ]);
-    expect(remarks).toEqual(["no workload creates backups.example.com, of which there is no sample"]);
+    expect(remarks.map(sentenceOf)).toEqual(["no workload creates backups.example.com, of which there is no sample"]);
   });
 
   test("a null in a schema below `items` is an empty schema", () => {
@@ -86,7 +87,7 @@ describe("workloads from samples", () => {
     const objects = [...DEFINITIONS, resource("Store", "spare", {}), STORE];
     const namesWith = (spec: object) => {
       const { listed, generated, remarks } = resourceWorkloads(undefined, objects, [resource("Backup", "b", spec)])!;
-      expect(remarks).toEqual([expect.stringContaining("no workload edits Store spare")]);
+      expect(remarks.map(sentenceOf)).toEqual([expect.stringContaining("no workload edits Store spare")]);
       const all = [...listed, ...Array.from({ length: 10 }, (_, i) => sampleArbitrary(generated!, 1, i))];
       return all.map(({ name }) => name).filter((name) => name.startsWith("Store"));
     };
