@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import type { MonitorContext } from "../engine/checkers/property.ts";
+import { sentenceOf } from "../engine/checkers/remarks.ts";
 import type { ProcessView } from "../engine/simulator/system.ts";
 import { assertionProperties } from "./antithesis.ts";
 import type { AssertionCall } from "./sandbox/go/output/assertion-calls.ts";
@@ -26,7 +27,7 @@ function reportsOf(calls: readonly AssertionCall[] | null | undefined, ...printe
     const context = { violate: (why: string) => reports.push(why), reach: () => reports.push("reached") };
     const made = monitor(context as unknown as MonitorContext<ProgramTypes>);
     made.onBoot!({ id: "n1", state: { printed } } as unknown as ProcessView<ProgramTypes>);
-    return [required === true ? `${id}!` : id, ...reports, ...(made.remarks?.() ?? [])].join(" | ");
+    return [required === true ? `${id}!` : id, ...reports, ...(made.remarks?.().map(sentenceOf) ?? [])].join(" | ");
   });
 }
 

@@ -276,7 +276,7 @@ test("a single sample gets a copy. Either may be served first, but both must not
   expect(verdictOf(faulty!, at("crashAfterWrite"))).toMatch('default/second-a has metadata.labels.number "0"');
   const { points, remarks } = planOf(singleton!);
   expect(points.filter(({ name }) => name.includes("together"))).toEqual([]);
-  expect(String(remarks)).toContain("may not support a copy of Widget a");
+  expect(String(remarks.map(sentenceOf))).toContain("may not support a copy of Widget a");
 });
 
 test("the summary of a difference quotes the error that the operator repeats", () => {
@@ -355,7 +355,7 @@ test("a scenario follows the manifests, unless it has its own copy, and a fault 
   );
   const { scenario } = pointOf(before!, "failedWrite");
   expect([scenario.system.objects, scenario.usesManifests]).toEqual([[], true]);
-  const remarksOn = (more: object) => String(after!.remarks!({ ...scenario, ...more }));
+  const remarksOn = (more: object) => String(after!.remarks!({ ...scenario, ...more }).map(sentenceOf));
   const copy = { usesManifests: false, system: { ...scenario.system, objects: gadget("old").objects } };
   expect(remarksOn(copy)).toContain("CustomResourceDefinition gadgets.example.com, which differs");
   expect(remarksOn({})).not.toContain("which differs");

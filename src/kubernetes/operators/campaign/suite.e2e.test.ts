@@ -1,4 +1,5 @@
 import { afterAll, expect, test } from "vitest";
+import { sentenceOf } from "../../../engine/checkers/remarks.ts";
 import { takeSimulations } from "../../../engine/harness/suite/registry.ts";
 import type { AnySuite } from "../../../engine/harness/suite/suite.ts";
 import { always, simulate } from "../../../entries/api.ts";
@@ -30,7 +31,7 @@ test.each([
   const names = properties.map(({ id }) => id.split("/")[1]);
   expect(names).toContain("own");
   expect([names.includes("same-final-objects"), planFaults !== undefined]).toEqual([hasBuiltIn, hasBuiltIn]);
-  expect(campaign).toMatch(sentence);
+  expect(campaign!.map(sentenceOf).join(". ")).toMatch(sentence);
 });
 
 test.each([
