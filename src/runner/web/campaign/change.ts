@@ -36,8 +36,8 @@ export function renderUnexecuted({ suites }: CampaignResult): Content {
       bySuite.every(({ reached, outside }) => reached + outside === 0) ? truncate(place, 100) : [],
   );
   if (unexecuted.length === 0) return null;
-  const count = pluralize(unexecuted.length, "changed function");
-  return html`<p id="unexecuted" class="reasons line"><span><b>No run executed ${count}:</b> ${joinNames(unexecuted, 3)}</span><a href="#change">Details</a></p>`;
+  const count = pluralize(unexecuted.length, "changed function was", "changed functions were");
+  return html`<p id="unexecuted" class="reasons line"><span><b>${count} never executed:</b> ${joinNames(unexecuted, 3)}</span><a href="#change">Details</a></p>`;
 }
 
 function renderEffect(suite: string, change: ChangeResult): Content {

@@ -140,7 +140,7 @@ describe.skipIf(CHROMIUM === "")("the campaign page in a browser", () => {
     const table = (await small.locator("#suites table").boundingBox())!;
     expect(table.y + table.height).toBeLessThan(700);
     expect(await small.locator("#unexecuted").textContent()).toMatch(
-      /^No run executed 201 changed functions: refund \(shop.js:28\), 0 long/,
+      /^201 changed functions were never executed: refund \(shop.js:28\), 0 long/,
     );
     expect(await small.locator("#remarks .item:visible").count()).toBe(0);
     await small.locator("#remarks summary").click();

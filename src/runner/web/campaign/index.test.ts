@@ -83,7 +83,9 @@ describe("the campaign page", () => {
   test("a user's properties have their names, and come before the rules", () => {
     const properties = [{ id: "shop/paid-once", name: "paid once", kind: "always", source: "a test" }] as const;
     const violations = [{ ...FAILURE, property: "shop/paid-once" }];
-    const page = render(sampleCampaign([sampleSuite({ tested: "user", properties, violations, coverage: SAMPLE_SUITE.coverage })]));
+    const page = render(
+      sampleCampaign([sampleSuite({ tested: "user", properties, violations, coverage: SAMPLE_SUITE.coverage })]),
+    );
     expect(textOf(page, "properties")).toContain("violated paid once");
     expect(page).toContain("<h3>paid once");
     expect(page).toMatch(/id="suites".*id="failures".*id="properties".*id="code".*id="rules"/s);
