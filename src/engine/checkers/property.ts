@@ -1,6 +1,7 @@
 import type { MachineTypes, Micros } from "../../../models/kernel/index.ts";
 import type { Observer, ProcessView } from "../simulator/system.ts";
 import { countsOf, joinCounts, type ObligationCounts } from "./obligations.ts";
+import type { Remark } from "./remarks.ts";
 
 /**
  * A property that is checked in every run.
@@ -152,9 +153,10 @@ export interface Monitor<T extends MachineTypes> extends Observer<T> {
   isWaiting?(): boolean;
   /**
    * Returns sentences to show beside the verdict. Results count the runs in which each sentence occurs. Called once, at
-   * the end of the run.
+   * the end of the run. The ordinary screen has the beginning of the most frequent sentence, and `--verbose` has more.
+   * Only seatrial's own monitors return a `Remark`, which has a kind and a subject.
    */
-  remarks?(): readonly string[];
+  remarks?(): readonly (Remark | string)[];
   /**
    * Says why the run has far more events than usual, or returns null. Progress lines and remarks show the reason, and
    * such a run is left undecided soon after the time limit of its campaign.

@@ -12,6 +12,7 @@ import {
   verdictOf,
   widget,
 } from "../../../../test/operators.ts";
+import { sentenceOf } from "../../../engine/checkers/remarks.ts";
 import { scenarioOf } from "../../../engine/harness/campaign/campaign.ts";
 import {
   boundOf,
@@ -27,7 +28,6 @@ import type { AnySuite } from "../../../engine/harness/suite/suite.ts";
 import { runBatch } from "../../../engine/searches/batch.ts";
 import { type Cluster, eventually } from "../../../entries/api.ts";
 import type { ClusterSimulation } from "../cluster/suite.ts";
-import { LATER_WORK } from "./scheduled-work.ts";
 
 afterAll(takeSimulations);
 
@@ -210,7 +210,9 @@ test("an operator that watches Nodes sees one join and leave, and must keep the 
     const { verdict, exemptObjects = [] } = runScenario(correct, scenario);
     expect([verdict.kind, exemptObjects]).toEqual(["holds", []]);
   }
-  expect(String(correct.planFaults!(1, campaignOf(correct).profile, undefined, 0).remarks)).not.toContain("nodes");
+  expect(
+    String(correct.planFaults!(1, campaignOf(correct).profile, undefined, 0).remarks.map(sentenceOf)),
+  ).not.toContain("nodes");
   expect(verdictOf(agentWith("nodes", "no-retry"), atJoin)).toMatch("nodes node-99 has spec.taints unset");
   expect(runScenario(agentWith("nodes", "no-lock"), atTaint).verdict).toMatchObject({
     violation: {
@@ -274,7 +276,7 @@ test("a single sample gets a copy. Either may be served first, but both must not
   expect(verdictOf(faulty!, at("crashAfterWrite"))).toMatch('default/second-a has metadata.labels.number "0"');
   const { points, remarks } = planOf(singleton!);
   expect(points.filter(({ name }) => name.includes("together"))).toEqual([]);
-  expect(String(remarks)).toContain("may not support a copy of Widget a");
+  expect(String(remarks.map(sentenceOf))).toContain("may not support a copy of Widget a");
 });
 
 test("the summary of a difference quotes the error that the operator repeats", () => {
@@ -338,7 +340,7 @@ test("workloads without promising points leave most runs to faults", () => {
 test("a sample that the cluster refuses ends all its workloads at once", () => {
   const samples = [{ ...widget, spec: { replicas: 1, text: "x".repeat(270_000) } }];
   const suite = suiteWith("none", { ...generated, samples });
-  expect(suite.planFaults!(1, campaignOf(suite).profile).remarks).toEqual([
+  expect(suite.planFaults!(1, campaignOf(suite).profile).remarks.map(sentenceOf)).toEqual([
     expect.stringMatching(/^nothing is tested in step 1 of .* is refused/),
   ]);
 });
@@ -353,7 +355,7 @@ test("a scenario follows the manifests, unless it has its own copy, and a fault 
   );
   const { scenario } = pointOf(before!, "failedWrite");
   expect([scenario.system.objects, scenario.usesManifests]).toEqual([[], true]);
-  const remarksOn = (more: object) => String(after!.remarks!({ ...scenario, ...more }));
+  const remarksOn = (more: object) => String(after!.remarks!({ ...scenario, ...more }).map(sentenceOf));
   const copy = { usesManifests: false, system: { ...scenario.system, objects: gadget("old").objects } };
   expect(remarksOn(copy)).toContain("CustomResourceDefinition gadgets.example.com, which differs");
   expect(remarksOn({})).not.toContain("which differs");
@@ -394,8 +396,8 @@ test("an operator that fails without faults is undecided, unless only a generate
   expect(whole!.points).toHaveLength(planAt(300).points.length);
   // A worker that has planned further reports the same about an early run.
   expect(planAt(1).points).toBe(early.points);
-  expect(planAt(100).remarks).toEqual([
-    LATER_WORK,
+  expect(planAt(100).remarks.map(sentenceOf)).toEqual([
+    expect.stringMatching(/^work that is scheduled/),
     expect.stringMatching(/^nothing is tested in step \d of .* the license has expired$/),
   ]);
   expect(verdictOf(suiteWith("none", { resources: undefined as never }))).toMatch("add a valid custom resource");
@@ -439,7 +441,7 @@ test("an idle operator shows its last message, and a step writes the status that
 
 test("a watched kind that no workload changes is named", () => {
   const suite = suiteWith("none", { env: { NEEDS: "serviceaccounts" } });
-  expect(suite.planFaults!(1, campaignOf(suite).profile).remarks).toContain(
+  expect(suite.planFaults!(1, campaignOf(suite).profile).remarks.map(sentenceOf)).toContain(
     "the operator watches serviceaccounts, but no tested step creates or patches one",
   );
 });
