@@ -1,7 +1,9 @@
 /** The sentences about the effect of a change, for all report formats. They are not escaped. */
 import type { ChangedFunction, ChangeResult } from "../harness/results/change.ts";
+import type { SuiteResult } from "../harness/results/result.ts";
 import { formatCount, pluralize } from "../narration/numbers.ts";
 import { joinNames, truncate } from "../narration/text.ts";
+import { groupBy } from "../simulator/collections.ts";
 import { abridge } from "./format.ts";
 
 type SmallestStep = NonNullable<ChangeResult["smallest"]>;
@@ -60,8 +62,16 @@ export function describeBehaviour({ reached, compared, differed, outside }: Chan
   return `${runs}${share}, ${differed === 0 ? "never differed" : `differed in ${formatCount(differed)}`}`;
 }
 
-function describePlace({ name, file, line }: ChangeResult["values"][number]): string {
+export function describePlace({ name, file, line }: ChangeResult["values"][number]): string {
   return `${name} (${file}:${line})`;
+}
+
+/** Returns the changed functions that no run of any suite has executed. */
+export function unexecutedFunctions(suites: readonly SuiteResult[]): readonly ChangedFunction[] {
+  const functions = suites.flatMap(({ change }) => change?.functions ?? []);
+  return [...groupBy(functions, describePlace).values()].flatMap((bySuite) =>
+    bySuite.every(({ reached, outside }) => reached + outside === 0) ? bySuite[0]! : [],
+  );
 }
 
 /** Returns the functions that differ, then those that no run has tested, and then the others. */

@@ -139,7 +139,6 @@ function remarksOnVerification(suite: SuiteResult): readonly WordedRemark[] {
       : [remark("verify/unreached", unreached, isWidening ? "complete search" : "search")]),
   ];
   return [
-    // These sentences include the assumptions and the scope, but without their kinds.
     ...verificationCaveats(verification).map(extentRemark).map(worded),
     ...searches.filter(({ end }) => end === "complete").flatMap(readRemarks),
     ...others.map(worded),

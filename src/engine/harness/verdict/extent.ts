@@ -84,13 +84,3 @@ export function shareOfRuns(suites: readonly SuiteResult[]) {
   }
   return null;
 }
-
-const SUBJECTS = { models: "built-in models", real: "real components", user: "your code" } as const;
-
-/** Says whose code a campaign has tested. Returns an empty text for a result of an earlier release. */
-export function describeTested({ suites }: Pick<CampaignResult, "suites">): string {
-  const subjects = [...new Set(suites.flatMap(({ tested }) => tested ?? []))];
-  if (subjects.length === 0) return "";
-  const only = subjects.every((subject) => subject === "models") ? "only " : "";
-  return `tested ${only}${joinNames(subjects.map((subject) => SUBJECTS[subject]))}`;
-}

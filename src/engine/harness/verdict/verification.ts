@@ -176,9 +176,9 @@ export function widestSearches({ searches, isWidening }: Verification) {
   return { shown, more: widest.length - shown.length };
 }
 
-/** Returns sentences that state what a verification covers, and what it assumes. */
+/** Returns sentences that state what a verification covers. */
 export function verificationCaveats(verification: Verification): readonly string[] {
-  const { searches, isWidening, scope } = verification;
+  const { searches, isWidening } = verification;
   const complete = searches.filter(({ end }) => end === "complete");
   // Widening stops many searches. Only those that more time will not complete deserve a line.
   const isStuck = ({ end, reason, bounds }: Search) =>
@@ -191,8 +191,6 @@ export function verificationCaveats(verification: Verification): readonly string
     ...shown.map(describeComplete),
     ...(more > 0 ? [`the result file has ${pluralize(more, "more complete search", "more complete searches")}`] : []),
     ...stopped.slice(0, STOPPED_MAX).map(describeStop),
-    ...new Set(complete.flatMap(({ remarks }) => remarks)),
-    ...(scope === undefined ? [] : [scope]),
   ];
 }
 

@@ -9,7 +9,14 @@ import { joinNames, printable, truncate } from "../../narration/text.ts";
 import { sumBy } from "../../simulator/collections.ts";
 import type { STAY_DOWN } from "../../simulator/failures.ts";
 import type { Fault } from "../../simulator/faults.ts";
-import { describeChange, describeStep, differenceLines, summarizeChange, summarizeEffect } from "../change.ts";
+import {
+  describeChange,
+  describeStep,
+  differenceLines,
+  summarizeChange,
+  summarizeEffect,
+  unexecutedFunctions,
+} from "../change.ts";
 import { describeClients } from "../clients.ts";
 import { describeFinding } from "../known-findings.ts";
 import { type Layout, stepLine } from "./layout.ts";
@@ -165,13 +172,16 @@ export function untestedLines({ suites, verdict }: CampaignResult, layout: Layou
       ? 0
       : properties.filter(({ id, kind, required }) => kind === "sometimes" && !required && !reached[id]).length,
   );
-  const unexecuted = suites
-    .flatMap(({ change }) => change?.functions ?? [])
-    .filter((one) => one.reached + one.outside === 0);
+  const unexecuted = unexecutedFunctions(suites);
   const areModels = suites.length > 0 && suites.every(({ tested }) => tested === "models");
   const parts = [
     ...(unexecuted.length > 0
-      ? [`your change of ${joinNames([...new Set(unexecuted.map(({ name }) => name))], 3)}`]
+      ? [
+          `your change of ${joinNames(
+            unexecuted.map(({ name }) => name),
+            3,
+          )}`,
+        ]
       : []),
     ...(areModels ? ["the real software"] : []),
     ...(missed > 0 ? [`${pluralize(missed, "rare situation")} that no run reached`] : []),

@@ -6,12 +6,13 @@ import { joinNames, truncate } from "../../../engine/narration/text.ts";
 import {
   describeBehaviour,
   describeChange,
+  describePlace,
   describeStep,
   differenceLines,
   notesOnChange,
   orderedFunctions,
+  unexecutedFunctions,
 } from "../../../engine/reporters/change.ts";
-import { groupBy } from "../../../engine/simulator/collections.ts";
 import { type Content, html } from "./html.ts";
 import { renderCommand, type Section } from "./widgets.ts";
 
@@ -30,11 +31,7 @@ export function changeSection({ suites, base }: CampaignResult): Section | null 
 
 /** Renders a warning about the changed functions that no run of any suite has executed. */
 export function renderUnexecuted({ suites }: CampaignResult): Content {
-  const functions = suites.flatMap(({ change }) => change?.functions ?? []);
-  const unexecuted = [...groupBy(functions, ({ name, file, line }) => `${name} (${file}:${line})`)].flatMap(
-    ([place, bySuite]) =>
-      bySuite.every(({ reached, outside }) => reached + outside === 0) ? truncate(place, 100) : [],
-  );
+  const unexecuted = unexecutedFunctions(suites).map((one) => truncate(describePlace(one), 100));
   if (unexecuted.length === 0) return null;
   const count = pluralize(unexecuted.length, "changed function was", "changed functions were");
   return html`<p id="unexecuted" class="reasons line"><span><b>${count} never executed:</b> ${joinNames(unexecuted, 3)}</span><a href="#change">Details</a></p>`;

@@ -7,6 +7,7 @@ import {
   withOutcome,
 } from "../../../engine/harness/results/mutation.ts";
 import type { CampaignResult } from "../../../engine/harness/results/result.ts";
+import { describeVerdict } from "../../../engine/harness/verdict/statement.ts";
 import { formatCount } from "../../../engine/narration/numbers.ts";
 import { truncate } from "../../../engine/narration/text.ts";
 import { fraction, percent } from "../../../engine/reporters/coverage/share.ts";
@@ -45,7 +46,7 @@ export function renderMutationHeader(result: MutationResult, campaign: CampaignR
   );
   const losses = comparison === undefined ? [] : describeLosses(comparison).map((loss) => html`<p>${loss}</p>`);
   return html`<header><div class="verdict"><div><h1 class="${tone}">${mutationHeadline(result)}</h1>
-<p>Without mutants: ${VERDICTS[campaign.verdict].word.toLowerCase()} ${truncate(campaign.extent ?? "", 200)}</p></div></div>
+<p>Without mutants: ${VERDICTS[campaign.verdict].word.toLowerCase()} ${truncate(describeVerdict(campaign), 200)}</p></div></div>
 <dl class="figures">${figures}</dl></header>
 ${losses.length > 0 && html`<div class="reasons bounded">${losses}</div>`}`;
 }

@@ -1,21 +1,22 @@
-import { fullLinesOf } from "../../../engine/checkers/remark-lines.ts";
 import type { CampaignResult, SuiteResult } from "../../../engine/harness/results/result.ts";
 import { caveatsOf, footnotesOf } from "../../../engine/harness/verdict/caveats.ts";
-import { describeTested } from "../../../engine/harness/verdict/extent.ts";
+import { describeVerdict, runCountOf } from "../../../engine/harness/verdict/statement.ts";
 import { remediesOf } from "../../../engine/harness/verdict/verdict.ts";
 import { isVerification, statesOf, whyUnverified } from "../../../engine/harness/verdict/verification.ts";
 import { formatCount, pluralize } from "../../../engine/narration/numbers.ts";
+import { withPropertyNames } from "../../../engine/narration/property-names.ts";
 import { truncate } from "../../../engine/narration/text.ts";
 import { describeChanges, gapsOf } from "../../../engine/reporters/coverage/gaps.ts";
 import type { CoverageGrowth } from "../../../engine/reporters/coverage/growth.ts";
 import { percent, type Share } from "../../../engine/reporters/coverage/share.ts";
 import { suiteTotals, type Totals } from "../../../engine/reporters/coverage/totals.ts";
 import { formatSeconds, shortNumber } from "../../../engine/reporters/format.ts";
-import { sumBy } from "../../../engine/simulator/collections.ts";
 import { renderUnexecuted } from "./change.ts";
 import { renderSparkline } from "./curves.ts";
 import { type Content, html, type Markup } from "./html.ts";
 import { renderBadge, renderFolded, renderShare, type Section, VERDICTS } from "./widgets.ts";
+
+const HEADING_LENGTH_MAX = 200;
 
 /** The verdict, the changes that no run has executed, and the main figures. Its height is bounded. */
 export function renderHeader(result: CampaignResult, totals: Totals): Markup {
@@ -29,37 +30,31 @@ ${renderUnexecuted(result)}${renderFirstReason(result)}`;
 }
 
 /** The verdict, with the page's one count of runs. */
-function renderHeading({ verdict, suites }: CampaignResult): Content {
-  const { word } = VERDICTS[verdict];
-  const runs = sumBy(suites, runsOf);
-  const count = isVerification({ suites }) ? pluralize(runs, "search", "searches") : pluralize(runs, "run");
-  return html`${word} <small>${verdict === "holds" ? "in" : "after"} ${count}</small>`;
-}
-
-function runsOf({ runs, corpus }: SuiteResult): number {
-  return runs + corpus;
+function renderHeading(result: CampaignResult): Content {
+  return html`${VERDICTS[result.verdict].word} <small>${truncate(describeVerdict(result), HEADING_LENGTH_MAX)}</small>`;
 }
 
 /** One line with the first reason for the verdict. All of them follow the table. */
-function renderFirstReason({ reasons = [] }: CampaignResult): Content {
+function renderFirstReason({ reasons = [], suites }: CampaignResult): Content {
   const more = reasons.length > 1 ? `${reasons.length - 1} more` : "Details";
   return (
     reasons.length > 0 &&
-    html`<p class="reasons line"><span>${truncate(reasons[0]!, 300)}</span><a href="#reasons">${more}</a></p>`
+    html`<p class="reasons line"><span>${truncate(withPropertyNames(suites, reasons[0]!), 300)}</span><a href="#reasons">${more}</a></p>`
   );
 }
 
 /** Builds the section with the reasons for a verdict, and their remedies. */
 export function reasonsSection(result: CampaignResult): Section | null {
-  const reasons = [...(result.reasons ?? []), ...remediesOf(result)].map((reason) => html`<p>${reason}</p>`);
+  const reasons = [...(result.reasons ?? []), ...remediesOf(result)].map(
+    (reason) => html`<p>${withPropertyNames(result.suites, reason)}</p>`,
+  );
   if (reasons.length === 0) return null;
   return { id: "reasons", title: "Reasons", body: html`<div class="reasons">${renderFolded(reasons, 6)}</div>` };
 }
 
 /** Renders the limits of the verdict, folded, and the comparison with a baseline. */
 export function renderRemarks(result: CampaignResult, baseline: CampaignResult | undefined): Markup {
-  const extent = result.extent === undefined ? [] : fullLinesOf([`The verdict applies ${result.extent}.`]);
-  const items = [...extent, ...caveatsOf(result)].map((text) => html`<p class="item">${text}</p>`);
+  const items = caveatsOf(result).map((text) => html`<p class="item">${text}</p>`);
   const [first] = caveatsOf(result, true);
   const summary = html`<summary>${pluralize(items.length, "remark")}${first !== undefined && html` <span class="part">${first}</span>`}</summary>`;
   return html`${items.length > 0 && html`<details id="remarks" class="more">${summary}<div class="card">${items}</div></details>`}
@@ -81,7 +76,6 @@ function describeOutcome({ suites, violations, preexisting = [], knownFindings, 
   const excused = suites.reduce((sum, suite) => sum + suite.excused, 0);
   const exempt = suites.flatMap(({ exemptObjects }) => Object.values(exemptObjects)).reduce((sum, n) => sum + n, 0);
   const findings = new Set(knownFindings.map(({ id }) => id)).size;
-  const tested = describeTested({ suites });
   const link = (number: number, noun: string, id: string): Content =>
     number > 0 && html`, <a href="#${id}">${pluralize(number, noun)}</a>`;
   return [
@@ -94,7 +88,6 @@ function describeOutcome({ suites, violations, preexisting = [], knownFindings, 
     link(excused, "liveness exemption", "exemptions"),
     link(exempt, "exempt object", "exemptions"),
     link(footnotesOf({ suites }).length, "note", "notes"),
-    tested && `; ${tested}`,
   ];
 }
 
@@ -151,7 +144,7 @@ export function suitesSection(
       ? html`<td class="number">${formatCount(statesOf([suite]))}</td>`
       : html`<td class="number wide">${formatCount(suite.corpus)}</td><td class="number wide">${shortNumber(suite.events)}</td>`;
     return html`<tr><th scope="row">${truncate(suite.suite)}</th><td>${renderBadge(word.toLowerCase(), tone)}</td>
-<td class="number">${formatCount(runsOf(suite))}</td>${sizes}
+<td class="number">${formatCount(runCountOf([suite]))}</td>${sizes}
 ${measures.map((measure) => html`<td>${renderShare(shares[measure])}</td>`)}${hasCurves && html`<td class="wide">${curve}</td>`}</tr>`;
   };
   const counts = isVerification({ suites })

@@ -1,9 +1,9 @@
 import { describeAffected } from "../../../engine/harness/edits/known-findings.ts";
 import type { CampaignResult, SuiteResult } from "../../../engine/harness/results/result.ts";
-import { isLivenessUnchecked } from "../../../engine/harness/verdict/counters.ts";
-import { isVerification, whyUnverified } from "../../../engine/harness/verdict/verification.ts";
+import { isVerification } from "../../../engine/harness/verdict/verification.ts";
 import { propertyNameIn } from "../../../engine/narration/property-names.ts";
 import { describeOccurrences, nameOfFinding } from "../../../engine/reporters/known-findings.ts";
+import { type PropertyStatus, statusOfProperty } from "../../../engine/reporters/property-status.ts";
 import { groupBy } from "../../../engine/simulator/collections.ts";
 import { html, type Markup } from "./html.ts";
 import { renderBadge, renderCommand, type Section, type Tone } from "./widgets.ts";
@@ -14,34 +14,23 @@ const TONES = {
   "pre-existing violation": "part",
   "not checked": "part",
   undecided: "part",
+  "never failing": "part",
   "known finding": "faint",
   holds: "good",
-} as const satisfies Record<string, Tone>;
-
-type Status = keyof typeof TONES;
-
-function statusOf(checked: SuiteResult["properties"][number], suite: SuiteResult): Status {
-  const { id, kind } = checked;
-  if (suite.violations.some(({ property }) => property === id)) return "violated";
-  if (suite.preexisting?.some(({ property }) => property === id)) return "pre-existing violation";
-  if (whyUnverified(suite, checked) !== null) return "undecided";
-  if (suite.runs + suite.corpus === 0 || (kind === "eventually" && isLivenessUnchecked(suite))) return "not checked";
-  if (suite.knownFindings.some(({ properties }) => properties.includes(id))) return "known finding";
-  return suite.verdict === "unknown" || suite.unknown.length > 0 ? "undecided" : "holds";
-}
+} as const satisfies Record<PropertyStatus, Tone>;
 
 function renderSuiteProperties(suite: SuiteResult, isOpen: boolean): Markup {
   const order = Object.keys(TONES);
   const properties = suite.properties
     .filter(({ kind }) => kind !== "sometimes")
-    .map((property) => ({ ...property, status: statusOf(property, suite) }))
+    .map((property) => ({ ...property, status: statusOfProperty(property, suite) }))
     .sort(
       (a, b) =>
         order.indexOf(a.status) - order.indexOf(b.status) ||
         Number(a.isImplicit ?? false) - Number(b.isImplicit ?? false),
     );
   const counts = [...groupBy(properties, ({ status }) => status)].map(
-    ([status, { length }]) => html` ${renderBadge(`${status}: ${length}`, TONES[status as Status])}`,
+    ([status, { length }]) => html` ${renderBadge(`${status}: ${length}`, TONES[status as PropertyStatus])}`,
   );
   const rows = properties.map(
     ({ id, kind, source, status }) =>
