@@ -6,7 +6,7 @@ import { cpSync, existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import process from "node:process";
 import { fileURLToPath } from "node:url";
-import { test } from "vitest";
+import { type TestContext, test } from "vitest";
 import { sumBy } from "../../src/engine/simulator/collections.ts";
 import { PROJECT_ROOT } from "../../src/runner/loader/project.ts";
 import { HEARTBEAT_LINES } from "../cli.ts";
@@ -35,24 +35,24 @@ class Terminal {
   readonly #folder;
   readonly #context;
 
-  constructor(folder, context) {
+  constructor(folder: string, context: TestContext) {
     this.#folder = folder;
     this.#context = context;
   }
 
-  static async inProject(context) {
+  static async inProject(context: TestContext) {
     const { path } = await InstalledProject.create();
     cpSync(join(HERE, "testdata"), path, { recursive: true });
     return new Terminal(path, context);
   }
 
-  static async inCheckout(context) {
+  static async inCheckout(context: TestContext) {
     const folder = `${(await InstalledProject.create()).path}-checkout`;
     copyCheckout(folder);
     return new Terminal(folder, context);
   }
 
-  edit(file, change) {
+  edit(file: string, change: (text: string) => string) {
     const path = join(this.#folder, file);
     const text = readFileSync(path, "utf8");
     this.#context.expect(change(text)).not.toBe(text);
@@ -60,14 +60,14 @@ class Terminal {
   }
 
   /** Runs a command, and returns both of its streams. */
-  async type(command, status = 0) {
+  async type(command: string, status = 0) {
     const job = new Job(`(${command}) 2>&1`, this.#folder, ENV, this.#context.signal);
     this.#context.expect(await job.ended, `$ ${command}\n${job.output}`).toBe(status);
     return maskTimes(job.output.replace(HEARTBEAT_LINES, ""), "<time>");
   }
 
   /** Compares the output of a command with a golden file. */
-  async record(name, command, status = 0) {
+  async record(name: string, command: string, status = 0) {
     const output = await this.type(command, status);
     const transcript = `$ ${command}\n${output}`;
     if (IS_UPDATE) writeFileSync(goldenFile(name), transcript);
@@ -76,15 +76,15 @@ class Terminal {
   }
 
   /** Also checks the rules that no update may change. Returns the command of the screen's next step. */
-  async screen(name, command, status = 0) {
+  async screen(name: string, command: string, status = 0) {
     const { expect } = this.#context;
     const output = await this.record(name, command, status);
-    const [next, last] = output.trimEnd().split("\n").slice(-2);
+    const [next = "", last] = output.trimEnd().split("\n").slice(-2);
     const verdict = { 0: "HOLDS", 1: "VIOLATED", 3: "UNDECIDED" }[status];
     expect.soft(last).toMatch(new RegExp(`^Verdict: ${verdict} `));
     expect.soft(output.match(/HOLDS|VIOLATED|UNDECIDED/g), output).toHaveLength(1);
     // The rows of several suites add up to the count of the verdict.
-    const counts = [...output.matchAll(/([\d,]+) runs?\b/g)].map(([, count]) => Number(count.replaceAll(",", "")));
+    const counts = [...output.matchAll(/([\d,]+) runs?\b/g)].map(([, count]) => Number(count!.replaceAll(",", "")));
     const total = counts.pop();
     if (counts.length > 0)
       expect
@@ -103,13 +103,14 @@ class Terminal {
 const RUN = "npx seatrial run outbox.simulation.mjs --seed 1 --runs 20";
 /** The last line of the summary has the time, the number of processors and the version of Node. */
 const MARKDOWN = "sed '$d' reports/last-run.md";
-const withProperty = (property) => (text) => text.replace("    noLostWrites(\n", `    ${property},\n$&`);
+const withProperty = (property: string) => (text: string) =>
+  text.replace("    noLostWrites(\n", `    ${property},\n$&`);
 
 test("the first screen, and the README's broken Raft", async (context) => {
   const terminal = await Terminal.inCheckout(context);
   await terminal.screen("start", "npm start");
-  const diff = readPages(PROJECT_ROOT, ["README.md"])[0].blocks.find(({ language }) => language === "diff");
-  terminal.edit("models/raft/commit.ts", (text) => applyDiff(diff, text));
+  const diff = readPages(PROJECT_ROOT, ["README.md"])[0]!.blocks.find(({ language }) => language === "diff");
+  terminal.edit("models/raft/commit.ts", (text) => applyDiff(diff!, text));
   await terminal.screen("raft-violated", "npx seatrial run raft --seed 1 --no-corpus --bail --workers 1", 1);
   context.expect(readFileSync(goldenFile("raft-violated"), "utf8")).toMatch(/models\/raft\/commit\.ts:\d+/);
 });
@@ -164,7 +165,7 @@ test("the manual quotes golden files as they are", ({ expect }) => {
   );
   expect(quotes.map(({ page }) => page.path)).toContain("README.md");
   for (const { page, block } of quotes) {
-    const output = readFileSync(goldenFile(block.label), "utf8").replace(/^.*\n/, "");
+    const output = readFileSync(goldenFile(block.label!), "utf8").replace(/^.*\n/, "");
     if (IS_UPDATE) rewriteBlock(PROJECT_ROOT, page, block, output);
     else expect.soft(block.text, page.path).toBe(output);
   }

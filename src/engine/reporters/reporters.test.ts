@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { CampaignResultSchema } from "../harness/results/result.ts";
+import { type CampaignResult, CampaignResultSchema } from "../harness/results/result.ts";
 import { validate } from "../harness/suite/schema.ts";
 import { formatCount, pluralize } from "../narration/numbers.ts";
 import { renderCoverage } from "./coverage.ts";
@@ -10,7 +10,7 @@ import * as markdown from "./markdown.ts";
 import { SAMPLE, SAMPLE_HOLDS, SAMPLE_SUITE } from "./sample.ts";
 import * as text from "./text.ts";
 
-const verbose = (result) => text.renderText(result, text.NO_COLORS, { verbose: true });
+const verbose = (result: CampaignResult) => text.renderText(result, text.NO_COLORS, { verbose: true });
 
 // The screens have their golden files in test/screens. `vitest -u` rewrites the golden files. Review their diff.
 describe("a result, rendered", () => {

@@ -33,7 +33,7 @@ function passedIn(result: CampaignResult): string[] {
   return [...renderJunit(result).matchAll(/name="raft\/([\w-]+)" time="0"\/>/g)].map(([, name]) => name!);
 }
 
-const verbose = (result) => renderText(result, undefined, { verbose: true });
+const verbose = (result: CampaignResult) => renderText(result, undefined, { verbose: true });
 
 const ALL = ["election-safety", "log-matching", "leader-is-elected"];
 

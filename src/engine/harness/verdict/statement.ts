@@ -88,14 +88,19 @@ function limitsOfPass(result: Campaign): readonly string[] {
   const unmet = suites.flatMap((suite) =>
     decideSuite(suite, { shard })
       .unmet.filter((one) => !(isLimited && isImpliedBySearch(one, component)))
-      // A short test may end before a search has begun, which its size already says.
-      .filter(({ id }) => id !== "search/attempted" || !isShort({ suites: [suite] }))
+      .filter((one) => !isImpliedBySize(one, suite))
       .map((one) => inPlainWords(one, suite)),
   );
   const chosen = component === undefined ? `with only --search ${search}` : `with only the component ${component}`;
   return [...(isLimited ? [chosen] : []), ...describeSharedTime(suites), ...limitsOf(unmet)].map((limit) =>
     truncate(limit, LIMIT_LENGTH_MAX),
   );
+}
+
+/** A short test may end before a search has begun. A search that was left out would also be missing in a long one. */
+function isImpliedBySize({ id, subject }: UnmetObligation, suite: SuiteResult): boolean {
+  const isLeftOut = suite.searches?.some(({ noun, omitted }) => noun === subject && omitted !== undefined);
+  return id === "search/attempted" && !isLeftOut && isShort({ suites: [suite] });
 }
 
 function inPlainWords(unmet: UnmetObligation, suite: SuiteResult): UnmetObligation {

@@ -30,7 +30,7 @@ test("a whole campaign of the default size has a plain verdict", () => {
 });
 
 /** The words of the verdict line, where they differ from the result's field `extent`. */
-const PLAIN_WORDS = {
+const PLAIN_WORDS: Record<string, string> = {
   "for 20 of 1,000 default runs": "in 22 runs (2 % of a full test)",
   "for 20 of 50 planned runs": "in 22 runs (stopped at 40 % of the plan)",
   "for 1 of 2 fault points, without the points of watchGap":

@@ -34,9 +34,9 @@ function entriesOf(suite: SuiteResult): { readonly entries: readonly Entry[]; re
     status: statusOfProperty(property, suite),
   }));
   const named = checksWholeSystem(suite) ? guarantees : [];
-  const wellKnown = named.map(({ name, properties }) => ({
+  const wellKnown: Entry[] = named.map(({ name, properties }) => ({
     name,
-    kind: properties.some(({ kind }) => kind === "eventually") ? ("eventually" as const) : ("always" as const),
+    kind: properties.some(({ kind }) => kind === "eventually") ? "eventually" : "always",
     status: properties.map((one) => statusOfProperty(one, suite)).find((one) => one !== "holds") ?? "holds",
   }));
   const inGuarantees = new Set(named.flatMap(({ properties }) => properties));
