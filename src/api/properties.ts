@@ -58,6 +58,7 @@ export function always<T extends MachineTypes>(
   const reader = readerOf(always, name, holds, more);
   return {
     id: name,
+    creation: new Error(),
     kind: "always",
     source: `${name} (always)`,
     dependsOn: "state",
@@ -81,6 +82,7 @@ export function eventually<T extends MachineTypes>(
   const reader = readerOf(eventually, name, holds, more);
   return {
     id: name,
+    creation: new Error(),
     kind: "eventually",
     source: `${name} (eventually)`,
     dependsOn: "state",

@@ -270,6 +270,7 @@ function temporalProperty<T extends MachineTypes>(
 ): Property<T> {
   return {
     id: name,
+    creation: new Error(),
     kind: "always",
     source: `${name} (${form})`,
     dependsOn: "memory",

@@ -157,7 +157,8 @@ export class ProgramNarrator implements Narrator<ProgramTypes> {
   #codeRunBy(who: ProcessId): readonly NarratedLine[] {
     const frames = this.#code.get(who)?.take() ?? [];
     const what = `runs ${framesText(frames)}`;
-    return frames.length === 0 ? [] : [{ who, what, weight: WEIGHT.plumbing, about: [], role: "code" }];
+    const source = frames.at(-1);
+    return source === undefined ? [] : [{ who, what, weight: WEIGHT.plumbing, about: [], role: "code", source }];
   }
 
   #format(from: ProcessId, to: ProcessId, text: string): readonly [words: string, weight: Weight] {

@@ -29,6 +29,7 @@ export function atMostOnce<T extends MachineTypes>(
   const read = guardFunction(name, "a function that lists what has happened", effects);
   return {
     id: name,
+    creation: new Error(),
     kind: "always",
     source: "at most once: retries and restarts do not repeat an effect",
     required: true,

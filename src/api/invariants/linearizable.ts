@@ -95,6 +95,7 @@ export function linearizable<T extends MachineTypes, State, Op, const Given exte
 
   return {
     id: name,
+    creation: new Error(),
     kind: "always",
     source:
       "Herlihy and Wing 1990: each operation appears to take effect at one moment between its call and its answer",

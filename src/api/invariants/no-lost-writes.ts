@@ -32,6 +32,7 @@ export function noLostWrites<T extends MachineTypes>(
   const readStored = guardFunction(name, "a second function, which lists the stored writes", stored);
   return {
     id: name,
+    creation: new Error(),
     kind: "eventually",
     source: "durability: a write that was acknowledged survives every fault",
     required: true,

@@ -41,6 +41,7 @@ export function replicasConverge<T extends MachineTypes>(
   const read = contentOf === undefined ? undefined : guardFunction(name, "a function of one node", contentOf);
   const property: Property<T> = {
     id: name,
+    creation: new Error(),
     kind: "eventually",
     source: "eventual consistency: without new writes and faults, all replicas come to have the same content",
     required: true,

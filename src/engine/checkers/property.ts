@@ -17,6 +17,8 @@ export interface Property<T extends MachineTypes> {
   readonly name?: string;
   /** Set if seatrial adds the property to every simulation of its kind. Reports list it after the user's own. */
   readonly isImplicit?: boolean;
+  /** @internal An error whose stack has the line at which a user has created the property. It is never thrown. */
+  readonly creation?: Error;
   readonly kind: "always" | "eventually" | "sometimes";
   /** The property in one sentence. The tables of `properties/README.md` show it. */
   readonly summary?: string;

@@ -1,6 +1,7 @@
 import type { MachineTypes, Micros, ProcessId } from "../../../models/kernel/index.ts";
 import type { ProcessView } from "../simulator/system.ts";
 import type { TraceEntry } from "../simulator/trace.ts";
+import type { Frame } from "./frames.ts";
 
 /**
  * The importance of a narrated line, from lowest to highest. `plumbing` is for heartbeats, acknowledgements and
@@ -67,6 +68,8 @@ export interface NarratedLine {
    * that a program ran, and the errors that a program logs.
    */
   readonly role?: "fault" | "networkFault" | "violation" | "code" | "error";
+  /** @internal The one line of code that a short story names. */
+  readonly source?: Frame;
   /** @internal Marks what the program under test has learned or logged. A story shows some of these after its faults. */
   readonly reaction?: "input" | "log";
 }

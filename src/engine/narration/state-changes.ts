@@ -44,6 +44,19 @@ export class StateNarrator {
   }
 }
 
+/** Splits a line of a {@link StateNarrator} into the texts of its changes, in the order of its `changed`. */
+export function changeTextsOf({ what, changed = [] }: NarratedLine): readonly string[] {
+  const texts: string[] = [];
+  let rest = what.replace(/^state(?: after the restart)?: /, "");
+  for (const path of changed.slice(1)) {
+    const at = rest.indexOf(`; ${path} `);
+    if (at < 0) break;
+    texts.push(rest.slice(0, at));
+    rest = rest.slice(at + 2);
+  }
+  return [...texts, rest];
+}
+
 /** A state as JSON, in which a Map is an object and a Set is a list. */
 export function stateJson(state: unknown): string {
   const plain = (_key: string, value: unknown) => {

@@ -28,6 +28,10 @@ export interface StoryLine extends NarratedLine {
   readonly continues?: boolean;
   /** Whether the line belongs to the step that the violation is about. */
   readonly isDecisive?: boolean;
+  /** @internal Whether the explanation of the violation cites the line. */
+  readonly isCited?: boolean;
+  /** @internal The paths of `changed` that the violated property reads. */
+  readonly read?: readonly string[];
 }
 
 /** A line with the steps behind it. */
@@ -178,8 +182,12 @@ export class Story {
     const marked = new Set(
       this.#citations.linesOf(incident.evidence["unexplainedRequest"]).map(({ number }) => number),
     );
-    const lines = this.#linesOf(this.#backdate(incident));
-    return lines.map((line) => (marked.has(line.number) ? { ...line, isDecisive: true } : line));
+    const { lines, cited } = this.#linesOf(this.#backdate(incident));
+    return lines.map((line) => ({
+      ...line,
+      ...(marked.has(line.number) && { isDecisive: true }),
+      ...(cited.some(({ number }) => number === line.number) && { isCited: true }),
+    }));
   }
 
   /** Moves an incident back to the end of its story. */
@@ -192,21 +200,22 @@ export class Story {
     return { ...incident, atUs, event, decisive: undefined };
   }
 
-  #linesOf(incident: StorySubject): readonly TracedLine[] {
-    const selected = this.#select(incident);
+  #linesOf(incident: StorySubject): Record<"lines" | "cited", readonly TracedLine[]> {
+    const past = [...this.#changes, ...this.#others].filter(({ event }) => event <= incident.event);
+    const cited = this.#citations.of(incident, past.toSorted(byPosition));
+    const selected = this.#select(incident, past, cited);
     const all = this.#scripted?.filter(({ event }) => event <= incident.event) ?? [];
     const isShort = all.length <= (this.#beforeHeal > 0 ? this.#beforeHeal + LINES_MAX : SCRIPT_LINES_MAX);
     const scripted = isShort && all.length <= SCRIPT_LINES_MAX ? all : all.slice(0, this.#beforeHeal);
     const last = scripted.at(-1)?.number ?? -1;
-    if (last < 0) return selected;
+    if (last < 0) return { lines: selected, cited };
     // A line about a fault that was not injected has a negative number.
-    return [...scripted, ...selected.filter(({ number }) => number > last || number < 0)].sort(byPosition);
+    const lines = [...scripted, ...selected.filter(({ number }) => number > last || number < 0)].sort(byPosition);
+    return { lines, cited };
   }
 
-  #select(incident: StorySubject): readonly TracedLine[] {
-    const lines = [...this.#changes, ...this.#others].filter(({ event }) => event <= incident.event);
+  #select(incident: StorySubject, lines: readonly TracedLine[], cited: readonly TracedLine[]): readonly TracedLine[] {
     const inOrder = lines.toSorted(byPosition);
-    const cited: readonly TracedLine[] = this.#citations.of(incident, inOrder);
     const faults = this.#faults.of(incident);
     const requests = this.#citations.requests(incident);
     const repeats = new RepeatCounter(inOrder);

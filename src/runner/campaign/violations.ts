@@ -21,7 +21,7 @@ import { type FoundRun, failureFileName, failureOf, fileReplayCommand } from "..
 import { type CorpusEntry, isInSearchCorpus, type Mismatch, scenarioOfEntry } from "../loader/corpus.ts";
 import type { ReplayCommands } from "../replay/command.ts";
 import { afterFixesText, countActions, storyLines } from "../replay/report.ts";
-import { STORY_FORMAT } from "../tasks/replay.ts";
+import { STORY_FORMAT, violationOf } from "../tasks/replay.ts";
 import type { FinishedViolation } from "../tasks/tasks.ts";
 import type { RunContext, Session } from "./suite-run.ts";
 
@@ -204,13 +204,16 @@ export class ViolationCollector {
     );
   }
 
-  async #storyOf({ scenario, row }: Finished): Promise<Pick<ViolationRow, "story">> {
+  async #storyOf({ scenario, row }: Finished): Promise<Pick<ViolationRow, "story" | "checkedAt">> {
     const { pool, signal } = this.#context;
     if (signal.aborted || row.isAbridged) return {};
     const replaying = pool.run("retell", { suite: this.#suite, scenario });
     const replayed = await orNull(replaying, "the story of a violation could not be made", this.#context);
-    const story = replayed === null ? [] : storyLines(replayed, STORY_FORMAT.width);
-    return story.length === 0 ? {} : { story };
+    if (replayed === null) return {};
+    const story = storyLines(replayed, STORY_FORMAT.width);
+    // The row of a file that expects something else is not about the property that its run violates.
+    const checkedAt = violationOf(replayed.outcome)?.property === row.property ? replayed.checkedAt : undefined;
+    return { ...(story.length > 0 && { story }), ...(checkedAt !== undefined && { checkedAt }) };
   }
 
   #keepFile({ entry, mismatch, result, occurrences }: FailingFile, cause: string, isAbridged: boolean): Finished {

@@ -8,24 +8,21 @@ import { distinctExemptions, type RunResult, type Violation } from "../../engine
 import type { Scenario } from "../../engine/harness/suite/scenario.ts";
 import type { AnySuite } from "../../engine/harness/suite/suite.ts";
 import { decideRun } from "../../engine/harness/verdict/decisions.ts";
-import type { Subject } from "../../engine/narration/narrator.ts";
 import { formatCount, pluralize } from "../../engine/narration/numbers.ts";
-import { actorsOf, ColumnFormatter, preciseTimeText, relativeTimeText } from "../../engine/narration/render.ts";
 import { citedSourceOf } from "../../engine/narration/sources.ts";
-import { storyEndOf } from "../../engine/narration/story.ts";
 import { printable, printableLines, truncate } from "../../engine/narration/text.ts";
-import { formatSeconds, formatTable, wrapText } from "../../engine/reporters/format.ts";
+import { formatSeconds, wrapText } from "../../engine/reporters/format.ts";
 import { nameOfFinding } from "../../engine/reporters/known-findings.ts";
 import type { Colors } from "../../engine/reporters/text.ts";
-import { groupBy } from "../../engine/simulator/collections.ts";
 import type { ScriptEvent } from "../../engine/simulator/script/schema.ts";
 import { renderLine } from "../../engine/simulator/trace.ts";
 import { mismatchOf } from "../loader/corpus.ts";
 import { NODE_VERSION, VERSION } from "../loader/project.ts";
 import type { LoadedScenario } from "../loader/scenarios.ts";
-import type { ComponentText } from "../story/components.ts";
 import type { PatchedBug } from "../tasks/attribution.ts";
 import { type ReplayResult, violationOf } from "../tasks/replay.ts";
+import { fullStoryLines } from "./full-story.ts";
+import { shortStoryLines } from "./short-story.ts";
 
 /** The scenario that is replayed, and where it comes from. */
 export interface ReplaySource {
@@ -89,7 +86,9 @@ export function verdictLines(replayed: ReplayedRun): string[] {
       return [
         title,
         ...violationText(verdict.violation, replayed),
-        ...storyText(replay, width),
+        "",
+        ...storyLines(replay, width),
+        "",
         ...evidenceText(verdict.violation, replayed),
       ];
   }
@@ -131,93 +130,18 @@ function evidenceText(
   return [
     ...(figures.length === 0 ? [] : ["  Evidence:"]),
     ...figures.map(([key, value]) => truncate(printable(`    ${key}: ${JSON.stringify(value) ?? ""}`), width)),
-    ...(replay.checkedAt === undefined ? [] : [paint.faint(`  Checked in: ${printable(replay.checkedAt)}`)]),
+    ...(replay.checkedIn === undefined ? [] : [paint.faint(`  Checked in: ${printable(replay.checkedIn)}`)]),
     ...(source === undefined ? [] : [paint.faint(wrapText(`Source: ${printable(source)}`, width, "  "))]),
   ];
 }
 
-/** Formats the events that led to a violation, under a heading. Their times are relative to the violation. */
-function storyText(replay: ReplayResult, width: number): string[] {
-  const lines = eventLines(replay, width);
-  if (lines.length === 0) return [];
-  return [
-    "",
-    ...subjectLines(replay, width),
-    ...overviewLines(replay),
-    "  What led to it (times count from the violation):",
-    ...lines,
-    "",
-  ];
-}
-
-/** Formats the objects of the violation and the events that led to it. Returns no lines if the run has no violation. */
-export function storyLines(replay: ReplayResult, width: number): string[] {
-  return [...subjectLines(replay, width), ...overviewLines(replay), ...eventLines(replay, width)];
-}
-
-function subjectLines({ subjects = [] }: ReplayResult, width: number): string[] {
-  const linesOf = ({ name, fields }: Subject) => {
-    const text = printable(fields === "" ? name : `${name}: ${fields}`);
-    return wrapText(text, width || Number.POSITIVE_INFINITY, "      ")
-      .slice(2)
-      .split("\n");
-  };
-  const groups = groupBy(subjects, ({ heading = "Objects in the scenario" }) => heading);
-  return [...groups].flatMap(([heading, group]) => [`  ${heading}:`, ...group.flatMap(linesOf), ""]);
-}
-
-function overviewLines({ overviews = [], outcome, isScripted }: ReplayResult): string[] {
-  const violation = violationOf(outcome);
-  if (!violation) return [];
-  const timeText = isScripted === true ? preciseTimeText : relativeTimeText;
-  return overviews.flatMap(({ heading, columns, rows }) => {
-    const times = rows.map(({ atUs }) => timeText(storyEndOf(violation) - atUs));
-    const longest = Math.max(...times.map(({ length }) => length));
-    const body = rows.map(({ event, cells }, i) => [times[i]!.padStart(longest), event, ...cells]);
-    const table = formatTable([["", "", ...columns], ...body].map((row) => row.map(printable)));
-    return [`${printable(heading)}:`, ...table.split("\n")].map((line) => `  ${line}`).concat("");
-  });
-}
-
-function eventLines(
-  { story, outcome, isScripted, waiting = [], decisive = [], rules = [] }: ReplayResult,
-  width: number,
-): string[] {
-  const violation = violationOf(outcome);
-  if (!violation) return [];
-  const atUs = storyEndOf(violation);
-  const actors = Math.max(...story.map((line) => Math.min(30, actorsOf(line).length)));
-  const columns = new ColumnFormatter(width, actors);
-  const times = story.map((line) => (isScripted === true ? preciseTimeText : relativeTimeText)(atUs - line.atUs));
-  const longest = 2 + Math.max(...times.map(({ length }) => length));
-  const lines = story.flatMap(({ place, continues, isDecisive, ...line }, i) => {
-    const what = place === undefined ? line.what : `${line.what}  [${place}]`;
-    const [time, shown] = continues === true ? ["", { who: "", weight: line.weight, about: [] }] : [times[i]!, line];
-    const mark = isDecisive === true ? ">" : " ";
-    return columns.line(mark + time.padStart(longest - 1), { ...shown, what }, 1, true).split("\n");
-  });
-  return [
-    ...lines,
-    ...componentLines("What should happen next:", waiting, width),
-    ...componentLines(
-      `The decisive step${story.some((line) => line.isDecisive) ? " (marked with >)" : ""}:`,
-      decisive,
-      width,
-    ),
-    ...componentLines("Rules before the violation:", rules, width),
-  ];
-}
-
-function componentLines(title: string, components: readonly ComponentText[], width: number): string[] {
-  const wrap = (text: string, indent: string) =>
-    wrapText(printable(text), width || Number.POSITIVE_INFINITY, indent).split("\n");
-  const lines = components.flatMap(({ heading, facts, calls = [] }) => [
-    ...wrap(heading, "    "),
-    ...facts.flatMap((fact) => wrap(fact, "      ")),
-    ...(calls.length === 0 ? [] : ["      Functions that ran in that step, with their results:"]),
-    ...calls.flatMap((text) => wrap(text, "        ")),
-  ]);
-  return lines.length === 0 ? [] : ["", `  ${title}`, ...lines];
+/**
+ * Formats the events that led to a violation. Returns no lines if the run has none.
+ *
+ * @param width the maximum length of a line; 0 for no limit
+ */
+export function storyLines(replay: ReplayResult, width: number, isVerbose = false): string[] {
+  return violationOf(replay.outcome) === null ? [] : (isVerbose ? fullStoryLines : shortStoryLines)(replay, width);
 }
 
 /** Returns a hint that says how many trace lines are hidden, or no lines if none are. */

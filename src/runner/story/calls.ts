@@ -1,8 +1,9 @@
 /** Finds the functions that a step calls, and their results, by repeating the step under V8's inspector. */
-import { type Debugger, type Profiler, type Runtime, Session } from "node:inspector";
+import type { Debugger, Profiler, Runtime } from "node:inspector";
 import { type MachineTypes, StepEffects } from "../../../models/kernel/index.ts";
 import type { TracedStep } from "../../engine/narration/causes.ts";
 import { groupBy } from "../../engine/simulator/collections.ts";
+import { Inspector } from "./inspector.ts";
 import { fileOf } from "./stacks.ts";
 import { repeatStep } from "./step-code.ts";
 import type { Span } from "./work-log.ts";
@@ -33,15 +34,14 @@ export interface StepPart {
  * other coverage tool, so it is only for a thread that exists for the replay.
  */
 export class CallRecorder {
-  readonly #session = new Session();
+  readonly #session = new Inspector();
 
   constructor() {
-    this.#session.connect();
-    this.#post("Profiler.enable");
-    this.#post("Profiler.startPreciseCoverage", { callCount: true, detailed: false });
-    this.#post("Debugger.enable");
+    this.#session.ask("Profiler.enable");
+    this.#session.ask("Profiler.startPreciseCoverage", { callCount: true, detailed: false });
+    this.#session.ask("Debugger.enable");
     // A user's `debugger` statement must not pause the thread while nothing resumes it.
-    this.#post("Debugger.setBreakpointsActive", { active: false });
+    this.#session.ask("Debugger.setBreakpointsActive", { active: false });
   }
 
   close(): void {
@@ -87,7 +87,7 @@ export class CallRecorder {
 
   /** Returns the named functions that have run since the last call. */
   #take(): readonly Callee[] {
-    const { result } = this.#post<Profiler.TakePreciseCoverageReturnType>("Profiler.takePreciseCoverage");
+    const { result } = this.#session.ask<Profiler.TakePreciseCoverageReturnType>("Profiler.takePreciseCoverage");
     return result.flatMap(({ scriptId, url, functions }) => {
       const file = fileOf(url);
       if (file === null) return [];
@@ -102,13 +102,13 @@ export class CallRecorder {
     const breakpoints = new Map<string, Callee>();
     for (const own of groupBy(callees, ({ scriptId }) => scriptId).values())
       for (const [callee, location] of this.#returnsOf(own)) {
-        const set = this.#post<Debugger.SetBreakpointReturnType>("Debugger.setBreakpoint", { location });
+        const set = this.#session.ask<Debugger.SetBreakpointReturnType>("Debugger.setBreakpoint", { location });
         breakpoints.set(set.breakpointId, callee);
       }
     const remove = (callee?: Callee) => {
       for (const [breakpointId, one] of breakpoints)
         if ((callee ?? one) === one && breakpoints.delete(breakpointId))
-          this.#post("Debugger.removeBreakpoint", { breakpointId });
+          this.#session.ask("Debugger.removeBreakpoint", { breakpointId });
     };
     const returned = new Map<Callee, (string | null)[]>();
     const onPause = ({ params }: { params: Debugger.PausedEventDataType }) => {
@@ -118,9 +118,9 @@ export class CallRecorder {
         returned.set(callee, values);
         if (values.length > RESULTS_MAX || values.at(-1) === null) remove(callee);
       }
-      this.#post("Debugger.resume");
+      this.#session.ask("Debugger.resume");
     };
-    const activate = (active: boolean) => this.#post("Debugger.setBreakpointsActive", { active });
+    const activate = (active: boolean) => this.#session.ask("Debugger.setBreakpointsActive", { active });
     this.#session.on("Debugger.paused", onPause);
     repeatPart(part, activate);
     this.#session.off("Debugger.paused", onPause);
@@ -132,14 +132,19 @@ export class CallRecorder {
   /** @param callees functions of one script */
   #returnsOf(callees: readonly Callee[]): readonly (readonly [Callee, Debugger.Location])[] {
     const { scriptId } = callees[0]!;
-    const { scriptSource } = this.#post<Debugger.GetScriptSourceReturnType>("Debugger.getScriptSource", { scriptId });
+    const { scriptSource } = this.#session.ask<Debugger.GetScriptSourceReturnType>("Debugger.getScriptSource", {
+      scriptId,
+    });
     return callees.flatMap((callee) => {
       const lines = scriptSource.slice(0, callee.offset + 1).split("\n");
       const start = { scriptId, lineNumber: lines.length - 1, columnNumber: lines.at(-1)!.length };
-      const { locations } = this.#post<Debugger.GetPossibleBreakpointsReturnType>("Debugger.getPossibleBreakpoints", {
-        start,
-        restrictToFunction: true,
-      });
+      const { locations } = this.#session.ask<Debugger.GetPossibleBreakpointsReturnType>(
+        "Debugger.getPossibleBreakpoints",
+        {
+          start,
+          restrictToFunction: true,
+        },
+      );
       return locations.filter(({ type }) => type === "return").map((location) => [callee, location] as const);
     });
   }
@@ -149,25 +154,13 @@ export class CallRecorder {
     if (value?.type === "number" || value?.type === "boolean" || value?.subtype === "null")
       return value.description ?? String(value.value);
     if (isField || value?.className !== "Object" || value.subtype !== undefined) return null;
-    const { result } = this.#post<Runtime.GetPropertiesReturnType>("Runtime.getProperties", {
+    const { result } = this.#session.ask<Runtime.GetPropertiesReturnType>("Runtime.getProperties", {
       objectId: value.objectId,
       ownProperties: true,
     });
     const texts = result.slice(0, FIELDS_MAX + 1).map((field) => this.#valueText(field.value, true));
     if (texts.every((text) => text === "null") || texts.length > FIELDS_MAX || texts.includes(null)) return null;
     return `{${result.map(({ name }, i) => `${name}=${texts[i]}`).join(" ")}}`;
-  }
-
-  /** Sends a command. A session in the inspected thread gets its answer at once. */
-  #post<Result>(method: string, parameters: object = {}): Result {
-    let failure: Error | null = null;
-    let answer: unknown;
-    this.#session.post(method, parameters, (error, result) => {
-      failure = error;
-      answer = result;
-    });
-    if (failure !== null) throw failure;
-    return answer as Result;
   }
 }
 

@@ -14,6 +14,8 @@ import type { Work, WorkLog } from "./work-log.ts";
 export interface ComponentText {
   readonly heading: string;
   readonly facts: readonly string[];
+  /** The clauses of its one line in a short story, the most important first. By default, that line is the heading. */
+  readonly brief?: readonly string[];
   /** The functions that ran in a step of the component, with one text for each file. */
   readonly calls?: readonly string[];
 }
@@ -54,7 +56,8 @@ export class ComponentNarrator {
     const work = this.#work.on(process, subject).get(worker);
     const last = work === undefined ? "it has never worked on it" : `it last worked on it ${this.#ago(work.last.atUs)}`;
     const heading = `${worker === "" ? "" : `${worker} in `}${process} should act on ${object}; ${last}.`;
-    return { heading, facts: [`It ${waitsFor}.`, ...this.#rulesOf(work)] };
+    const brief = [`${worker || process} should act on ${object}`, `it ${waitsFor}`];
+    return { heading, facts: [`It ${waitsFor}.`, ...this.#rulesOf(work)], brief };
   }
 
   /**
@@ -86,7 +89,12 @@ export class ComponentNarrator {
     const rules = isProgram ? [] : this.#rulesOf(work);
     const facts = [...rules, ...(state === undefined ? [] : [`State: ${stateText(state)}`])];
     if (typeof exitCode === "number") return { heading: `${id} has exited with code ${exitCode}.`, facts };
-    return { heading: `${id} ${waits}.${last}`, facts };
+    const timer = isProgram ? "a timer" : `the timer${set.length > 1 ? "s" : ""} ${joinNames([...timers.keys()], 3)}`;
+    const brief = [
+      `${id} waits for a message${set.length === 0 ? ", and has no timer set" : ` or ${timer}`}`,
+      ...(state === undefined ? [] : [stateText(state)]),
+    ];
+    return { heading: `${id} ${waits}.${last}`, facts, brief };
   }
 
   #rulesOf(work: Work | undefined, untilUs = this.#atUs): readonly string[] {

@@ -2,6 +2,7 @@ import { readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
 import { type Machine, Turn } from "../../../models/kernel/index.ts";
 import { defineMachine } from "../../api/define-machine.ts";
+import { noLostWrites } from "../../api/invariants/index.ts";
 import { always, eventually } from "../../api/properties.ts";
 import { machineSuite } from "../../api/simulate.ts";
 import type { Property } from "../../engine/checkers/property.ts";
@@ -67,7 +68,8 @@ function simulation(property: Property<Relay>, used = machine) {
 function explain(property: Property<Relay>, used = machine) {
   const { suite, scenario } = simulation(property, used);
   const replay = replayScenario(suite, { suite: suite.name, scenario });
-  return { ...replay, text: storyLines(replay, 0).join("\n").replace(/ +/g, " ") };
+  const textOf = (isVerbose: boolean) => storyLines(replay, 0, isVerbose).join("\n").replace(/ +/g, " ");
+  return { ...replay, text: textOf(true), short: textOf(false) };
 }
 
 const lines = readFileSync(new URL(import.meta.url), "utf8").split("\n");
@@ -161,6 +163,7 @@ describe("the story of a user's machine", () => {
     expect(waiting![0]).toEqual({
       heading: expect.stringContaining("b has no timer set, so it waits for a message or a request"),
       facts: ['State: next="c" ticks=0 hops=1 flags={"isDone":false}'],
+      brief: ["b waits for a message, and has no timer set", expect.stringContaining("hops=1")],
     });
   });
 
@@ -173,6 +176,50 @@ describe("the story of a user's machine", () => {
     expect(rows[arrival - 1]!.what).toBe("writes 1");
     expect(position).toBeGreaterThan(arrival - 1);
     expect(position).toBeLessThan(arrival);
+  });
+});
+
+describe("the short story", () => {
+  test("has one line for each step, and ends with the line that changed what the property reads", () => {
+    const { short } = explain(neverDone);
+    expect(short).toMatch(/ b timer pass fires; writes 1 explainer.test.ts:\d+\n/);
+    expect(short).toMatch(
+      new RegExp(`> 0 b → c token hops=2; flags.isDone false → true ${placeOf("isDone = true")}\n`),
+    );
+    expect(short.split("\n").at(-1)).toBe(
+      ` The decisive step changes flags.isDone at src/runner/story/${placeOf("isDone = true")}`,
+    );
+  });
+
+  test("is bounded, and keeps the change that the property reads, however long the run and its values are", () => {
+    const long = "x".repeat(100);
+    const chatty = defineMachine({
+      state: { before: "", count: 0, after: "" },
+      request: (turn) => turn.setTimer("next", 1000),
+      timer(turn) {
+        turn.state.count++;
+        turn.state.before = turn.state.after = `${long}${turn.state.count}\n`;
+        turn.setTimer("next", 1000);
+      },
+    });
+    const small = always<Relay>("small", (nodes) => nodes.every(({ state }) => Object(state).count < 70));
+    const replay = explain(small, chatty as never);
+    for (const width of [60, 116]) {
+      const story = storyLines(replay, width);
+      expect(story).toHaveLength(35);
+      expect(story[0]).toMatch(/--verbose shows \d+ more events/);
+      expect(story.filter((line) => line.length > width || line.includes("\n"))).toEqual([]);
+      expect(story.find((line) => line.startsWith(">"))).toContain("count 69 → 70");
+    }
+  });
+
+  test("knows the user's line of a liveness condition and of a ready-made invariant", () => {
+    const stuck = eventually<Relay>("stuck", () => false);
+    expect(explain(stuck).checkedAt).toBe(`src/runner/story/${placeOf("const stuck =")}`);
+    const forgetful = defineMachine({ state: {}, request: (turn, _, id) => turn.reply(id, "stored") });
+    const [writeOf, stored] = [() => 1, () => []];
+    const kept = noLostWrites<Relay>(writeOf, stored);
+    expect(explain(kept, forgetful as never).checkedAt).toBe(`src/runner/story/${placeOf("const kept =")}`);
   });
 });
 

@@ -2,10 +2,10 @@ import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { MachineTypes } from "../../../models/kernel/index.ts";
 import type { Property } from "../../engine/checkers/property.ts";
-import { fieldsReadBy } from "../../engine/harness/run/reads.ts";
+import { fieldsConcerning, fieldsReadBy } from "../../engine/harness/run/reads.ts";
 import type { Violation } from "../../engine/harness/run/run.ts";
 import { isProgramConfig } from "../../engine/harness/suite/sandbox.ts";
-import { framesText } from "../../engine/narration/frames.ts";
+import { type Frame, framesText } from "../../engine/narration/frames.ts";
 import { type NarratedLine, type Narrator, type Waiter, WEIGHT } from "../../engine/narration/narrator.ts";
 import type { Replacer } from "../../engine/narration/redactor.ts";
 import { mentionsName } from "../../engine/narration/relevance.ts";
@@ -17,6 +17,7 @@ import { PROJECT_ROOT } from "../loader/project.ts";
 import { locateProperty } from "../web/code/sources.ts";
 import { CallRecorder, type StepPart } from "./calls.ts";
 import { ComponentNarrator, type ComponentText } from "./components.ts";
+import { type Conclusion, concludeLines, concludeStep, concludeWaiting, readChangesOf } from "./conclusion.ts";
 import { decisivePartOf, inputAndEffectsOf, isLineOf } from "./decisive.ts";
 import { Places } from "./places.ts";
 import { captureStack, framesOf } from "./stacks.ts";
@@ -31,8 +32,12 @@ export interface Explanation {
   readonly decisive: readonly ComponentText[];
   /** For a safety property: the last rules of the components whose steps led to the violation. */
   readonly rules: readonly ComponentText[];
-  /** The place of the code that checks the property. */
+  /** The line of the code with which the story ends. */
+  readonly conclusion?: Conclusion;
+  /** The property's `FILE:LINE`. For a user's property, that is the line that creates it. */
   readonly checkedAt?: string;
+  /** The function and the line that found the violation. */
+  readonly checkedIn?: string;
 }
 
 export interface ExplainOptions {
@@ -106,14 +111,42 @@ export class Explainer {
     const lines = this.#story
       .traced({ ...violation, ...(waiters.length > 0 && { evidence }), reads, decisive })
       .map((line) => (decisive?.has(line) ? { ...line, isDecisive: true } : line));
-    const checkedAt = framesText(framesOf(this.#check).slice(0, 1)) || definitionOf(property);
+    const check = framesOf(this.#check)[0] ?? definitionOf(property);
+    const own = property?.isImplicit ? undefined : (framesOf(property?.creation)[0] ?? check);
+    const story =
+      reads === undefined ? this.#withRules(lines) : this.#withCode(joinBroadcasts(withoutIdleTimers(lines)), reads);
+    const conclusion =
+      (reads === undefined ? this.#concludeModel(violation, property, part, waiters[0]) : undefined) ??
+      concludeLines(story, isProgramConfig((part?.step ?? lines.findLast(({ step }) => step)?.step)?.process.config));
     return {
-      story: reads === undefined ? this.#withRules(lines) : this.#withCode(joinBroadcasts(withoutIdleTimers(lines))),
+      // The other rules of a decisive step say less about a line that describes the whole step.
+      story: story.map((line, i) =>
+        reads === undefined &&
+        conclusion &&
+        part &&
+        lines[i]!.origin?.step === part.step &&
+        lines[i]!.origin.effect === null
+          ? { ...line, source: conclusion.frame }
+          : line,
+      ),
+      ...(conclusion && { conclusion }),
       waiting: isPending ? this.#waiting(violation, waiters, reads) : [],
       rules: isPending || reads !== undefined ? [] : this.#lastRules(violation, lines, part),
       decisive: part === null || isProgramConfig(part.step.process.config) ? [] : [this.#describe(part, violation)],
-      ...(checkedAt !== "" && { checkedAt }),
+      ...(own && { checkedAt: `${own.file}:${own.line}` }),
+      ...(check && { checkedIn: framesText([check]) }),
     };
+  }
+
+  #concludeModel(
+    { atUs }: Violation,
+    property: Property<MachineTypes> | undefined,
+    part: StepPart | null,
+    waiter: Waiter | undefined,
+  ): Conclusion | undefined {
+    if (part === null) return waiter && concludeWaiting(waiter, this.#work, this.#places);
+    const fields = property === undefined ? [] : fieldsConcerning(property, this.#story.causes.processes, atUs);
+    return concludeStep(part, fields, this.#work, this.#places);
   }
 
   #describe(part: StepPart, { atUs }: Violation): ComponentText {
@@ -203,7 +236,7 @@ export class Explainer {
       const own = this.#places.inModel(line, isLast);
       const parts = isLast ? [own, this.#places.ofReceiver(line)] : shown.has(own) ? [] : [own];
       shown.add(own);
-      return withPlace(line, parts.filter((part) => part !== "").join("; "));
+      return withPlace(line, parts.filter((part) => part !== "").join("; "), this.#places.sourceInModel(line, isLast));
     });
   }
 
@@ -211,7 +244,7 @@ export class Explainer {
    * Adds the lines of a user's code, and joins the lines of each step. A place that an earlier line has is repeated only
    * for a change of state, for an ignored input, and in the last step.
    */
-  #withCode(lines: readonly TracedLine[]): readonly StoryLine[] {
+  #withCode(lines: readonly TracedLine[], reads: readonly FieldRead[]): readonly StoryLine[] {
     const shown = new Set<string>();
     return lines.map((line, i) => {
       const { step, who, whom, role, origin } = line;
@@ -225,7 +258,12 @@ export class Explainer {
       const isIdle = siblings.length === 0 && step?.effects.length === 0;
       const isNew = !shown.has(place) || line.changed !== undefined || isIdle || step === lines.at(-1)!.step;
       shown.add(place);
-      return { ...withPlace(line, isNew ? place : ""), ...(continues && { continues }) };
+      const read = readChangesOf(line, reads);
+      const marked = { ...line, ...(continues && { continues }), ...(read && { read }) };
+      // A program changes its state somewhere in the code that the same step runs.
+      const ofProgram = step && siblings.findLast(({ source }) => source)?.source;
+      const source = role === undefined ? (this.#places.sourceInMachine(marked) ?? ofProgram) : undefined;
+      return withPlace(marked, isNew ? place : "", source);
     });
   }
 }
@@ -256,14 +294,15 @@ function joinBroadcasts(lines: readonly TracedLine[]): readonly TracedLine[] {
   return joined;
 }
 
-function withPlace(line: TracedLine, place: string): StoryLine {
-  return { ...withoutSteps(line), ...(place !== "" && { place }) };
+function withPlace(line: TracedLine, place: string, source: Frame | undefined): StoryLine {
+  return { ...(source && { source }), ...withoutSteps(line), ...(place !== "" && { place }) };
 }
 
-/** Returns the place of a built-in property's definition, whose id is its path, or "" for any other property. */
-function definitionOf(property: Property<MachineTypes> | undefined): string {
+/** Returns the place of a built-in property's definition, whose id is its path, or undefined for any other property. */
+function definitionOf(property: Property<MachineTypes> | undefined): Frame | undefined {
   const path = `properties/${property?.id}.ts`;
   const file = join(PROJECT_ROOT, path);
-  if (property === undefined || !existsSync(file)) return "";
-  return `${path}:${locateProperty([{ path, text: readFileSync(file, "utf8") }], property)?.line ?? 1}`;
+  if (property === undefined || !existsSync(file)) return undefined;
+  const line = locateProperty([{ path, text: readFileSync(file, "utf8") }], property)?.line ?? 1;
+  return { name: "", file: path, line };
 }

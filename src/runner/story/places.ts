@@ -2,7 +2,7 @@ import type { Origin, TracedStep } from "../../engine/narration/causes.ts";
 import { type Frame, framesText } from "../../engine/narration/frames.ts";
 import type { TracedLine } from "../../engine/narration/story.ts";
 import { codeOfStep, type StepCode } from "./step-code.ts";
-import type { WorkLog } from "./work-log.ts";
+import type { Span, WorkLog } from "./work-log.ts";
 
 /** The maximum number of rules that are named for one step. */
 const RULES_MAX = 3;
@@ -34,24 +34,51 @@ export class Places {
     return [ofEffect && `sent in ${ofEffect}`, ignored].filter((text) => text !== "").join("; ");
   }
 
+  /** For a user's machine: the one line that changed the state, added an effect, or read the input last. */
+  sourceInMachine({ step, origin, changed, read }: TracedLine): Frame | undefined {
+    if (step === undefined) return undefined;
+    if (changed !== undefined) return this.#codeOf(step)?.ofChange(read?.[0])[0];
+    if (origin?.step === step && origin.effect !== null) return this.frameOf(origin);
+    return this.#codeOf(step)?.ofLastRead()[0];
+  }
+
+  /** For a model: the last of the places that {@link inModel} names. */
+  sourceInModel(line: TracedLine, isDecisive: boolean): Frame | undefined {
+    const { notes, isOfEffect } = this.#behind(line, isDecisive);
+    const frames = (isOfEffect ? [line.origin!] : notes.slice(-RULES_MAX)).flatMap((one) => this.frameOf(one) ?? []);
+    return frames.findLast(isOwnCode) ?? frames.at(-1);
+  }
+
+  /** The innermost line that added an effect, outside the machinery that all components share if there is one. */
+  frameOf({ step, effect }: Pick<Origin, "step" | "effect">): Frame | undefined {
+    const frames = this.#codeOf(step)?.ofEffect(effect!) ?? [];
+    return step.effects[effect!]?.kind === "note" ? frames[0] : (frames.find(isOwnCode) ?? frames[0]);
+  }
+
   /**
    * For a model: the rules of the step behind a line, or else the line that added its effect.
    *
    * @param isDecisive whether to name the line that sent a message. That is mostly the same for all messages of a model
    */
-  inModel({ origin }: TracedLine, isDecisive: boolean): string {
-    if (origin === undefined) return "";
+  inModel(line: TracedLine, isDecisive: boolean): string {
+    const { notes, isOfEffect, span } = this.#behind(line, isDecisive);
+    if (!isOfEffect) return this.#rulesText(notes) || (span?.worker ? `${span.worker}, for ${span.subject}` : "");
+    const { step, effect } = line.origin!;
+    return framesText(withCaller((this.#codeOf(step)?.ofEffect(effect!) ?? []).filter(isOwnCode)));
+  }
+
+  /** Returns the rules behind a line of a model, and whether the line that added its effect says more than they do. */
+  #behind({ origin }: TracedLine, isDecisive: boolean): { notes: readonly Origin[]; isOfEffect?: true; span?: Span } {
+    if (origin === undefined) return { notes: [] };
     const { step, effect } = origin;
-    if (effect === null) return this.#rulesText(notesOf(step));
+    if (effect === null) return { notes: notesOf(step) };
     const span = this.#work.spanOf(step, effect);
     const notes = notesOf(step).filter((note) => this.#work.spanOf(step, note.effect!) === span);
-    if (span.worker !== "") return this.#rulesText(notes) || `${span.worker}, for ${span.subject}`;
+    if (span.worker !== "") return { notes, span };
     // A span is about one object, but the later rules of a whole step may be about something else.
     const own = span.subject === "" ? notes.filter((note) => note.effect! < effect) : notes;
     const isSend = step.effects[effect]!.kind === "send";
-    if (isSend && (own.length > 0 || !isDecisive)) return this.#rulesText(own);
-    const frames = this.#codeOf(step)?.ofEffect(effect) ?? [];
-    return framesText(withCaller(frames.filter(({ file }) => !file.includes("models/machinery/"))));
+    return isSend && (own.length > 0 || !isDecisive) ? { notes: own } : { notes: [], isOfEffect: true };
   }
 
   /** The rules that the receiver of a call took for it, such as those of an API server for a write. */
@@ -98,6 +125,10 @@ export class Places {
     if (!this.#code.has(step)) this.#code.set(step, codeOfStep(step));
     return this.#code.get(step)!;
   }
+}
+
+function isOwnCode({ file }: Frame): boolean {
+  return !file.includes("models/machinery/");
 }
 
 function notesOf(step: TracedStep): readonly Origin[] {

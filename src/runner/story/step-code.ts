@@ -11,6 +11,8 @@ export interface StepCode {
   ofEffect(position: number): readonly Frame[];
   /** The stacks that assigned fields of a user's state. */
   ofChanges(): readonly (readonly Frame[])[];
+  /** The last of those stacks that assigned a part of this path, such as `log` of `log.entries`, or else of any path. */
+  ofChange(path: string | undefined): readonly Frame[];
   /** The last stack that read the state or the input of a user's machine. A step that does nothing decided so there. */
   ofLastRead(): readonly Frame[];
 }
@@ -95,7 +97,14 @@ export function codeOfStep(step: TracedStep): StepCode | null {
       if (effect === undefined || effect.kind !== effects[position]?.kind) return [];
       return added.has(effect) ? framesOf(added.get(effect)) : ofLastRead();
     },
-    ofChanges: () => (watcher.changes.length > 0 ? watcher.changes.map(framesOf) : [ofLastRead()]),
+    ofChanges: () =>
+      watcher.changes.length > 0 ? watcher.changes.map(({ stack }) => framesOf(stack)) : [ofLastRead()],
+    ofChange(path) {
+      const { changes } = watcher;
+      const named = path?.split(".").map((part) => changes.findLast(({ key }) => key === part));
+      const change = named?.findLast((one) => one !== undefined) ?? changes.at(-1);
+      return change === undefined ? ofLastRead() : framesOf(change.stack);
+    },
     ofLastRead,
   };
 }
@@ -117,7 +126,7 @@ function withEffectStacks(step: () => Step<MachineTypes> | null) {
 
 /** Wraps the arguments of a step in proxies, which capture the stacks of reads and assignments. */
 class Watcher {
-  readonly changes: Error[] = [];
+  readonly changes: { readonly key: unknown; readonly stack: Error }[] = [];
   lastRead: Error | undefined;
   readonly #proxies = new Map<unknown, object>();
   #reads = 0;
@@ -142,11 +151,11 @@ class Watcher {
       },
       set: (target, key, field) => {
         const old: unknown = Reflect.get(target, key);
-        if (old !== field && (field === undefined || this.#proxies.get(old) !== field)) this.#change();
+        if (old !== field && (field === undefined || this.#proxies.get(old) !== field)) this.#change(key);
         return Reflect.set(target, key, field);
       },
       deleteProperty: (target, key) => {
-        this.#change();
+        this.#change(key);
         return Reflect.deleteProperty(target, key);
       },
     });
@@ -186,7 +195,7 @@ class Watcher {
     }
   }
 
-  #change(): void {
-    if (this.changes.length < CHANGES_MAX) this.changes.push(captureStack());
+  #change(key?: unknown): void {
+    if (this.changes.length < CHANGES_MAX) this.changes.push({ key, stack: captureStack() });
   }
 }

@@ -25,7 +25,7 @@ import type { ScenarioTask } from "./tasks.ts";
  * The line format for a story (the events that led to a violation) in a report, where the reader's terminal width is
  * unknown.
  */
-export const STORY_FORMAT: LineFormat = { json: false, all: false, width: 120 };
+export const STORY_FORMAT: LineFormat = { json: false, all: false, width: 116 };
 
 /** A scenario to run again, and what to keep of its trace. By default, that is only the story. */
 export interface ReplayTask extends ScenarioTask {

@@ -3,6 +3,7 @@ import type { ThreadCoverage } from "../coverage/meter.ts";
 import type { CoverageSettings } from "../coverage/settings.ts";
 import type { ShortAttempts } from "../coverage/short-attempts.ts";
 import { PatchedSuites } from "../loader/patched-suites.ts";
+import { claimThread } from "../story/inspector.ts";
 import { ViolationAttributor } from "../tasks/attribution.ts";
 import {
   type BatchTask,
@@ -24,6 +25,7 @@ export type WorkerData = Required<Pick<PoolOptions, "suites" | "findings">> & {
 
 const { suites, real, findings } = workerData as WorkerData;
 const patchedSuites = new PatchedSuites(suites, real);
+claimThread();
 
 /** Performs a task. The first task with a suite loads it. */
 export async function performInWorker(kind: TaskKind, input: Tasks[TaskKind]["input"]): Promise<unknown> {

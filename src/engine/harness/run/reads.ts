@@ -1,6 +1,6 @@
 /** Finds the fields of the processes' states that a property reads. */
 import type { MachineTypes, Micros, ProcessId } from "../../../../models/kernel/index.ts";
-import type { Property } from "../../checkers/property.ts";
+import type { Monitor, Property } from "../../checkers/property.ts";
 import { type FieldRead, pathTo } from "../../narration/state-changes.ts";
 import type { ProcessView } from "../../simulator/system.ts";
 
@@ -40,15 +40,8 @@ export function fieldsReadBy(
     watch(view, "state", id, "", null);
     return view;
   });
-  const ignore = () => {};
   try {
-    const monitor = property.monitor({
-      processes: views,
-      now: () => nowUs,
-      violate: ignore,
-      reach: ignore,
-      undecided: ignore,
-    });
+    const monitor = idleMonitorOf(property, views, nowUs);
     if (monitor.pending !== undefined) monitor.pending();
     else for (const view of views) if (view.status === "up") monitor.onBoot?.(view);
   } catch {
@@ -57,4 +50,28 @@ export function fieldsReadBy(
   const innermost = [...reads].flatMap(([key, read]) => (parents.has(key) ? [] : [read])).reverse();
   // Every state is read to see whether its process runs. That counts only if the property reads no field at all.
   return parents.size === 0 ? innermost : innermost.filter(({ path }) => path !== "");
+}
+
+/** Returns the fields to whose changes the monitor of a property subscribes. */
+export function fieldsConcerning(
+  property: Property<MachineTypes>,
+  processes: readonly ProcessView<MachineTypes>[],
+  nowUs: Micros,
+): readonly string[] {
+  try {
+    return idleMonitorOf(property, processes, nowUs).concerns?.changes ?? [];
+  } catch {
+    // A monitor may need the context of a real run.
+    return [];
+  }
+}
+
+/** Creates a monitor whose reports are ignored. */
+function idleMonitorOf(
+  property: Property<MachineTypes>,
+  processes: readonly ProcessView<MachineTypes>[],
+  nowUs: Micros,
+): Monitor<MachineTypes> {
+  const ignore = () => {};
+  return property.monitor({ processes, now: () => nowUs, violate: ignore, reach: ignore, undecided: ignore });
 }

@@ -236,7 +236,7 @@ describe("the report of a script", () => {
 
   test("its story has all events and faults, at times that differ", () => {
     expect(
-      storyLines(replayScenario(violated, { scenario } as never), 0).map((line) =>
+      storyLines(replayScenario(violated, { scenario } as never), 0, true).map((line) =>
         line
           .trim()
           .replace(/ +/g, " ")
@@ -244,6 +244,7 @@ describe("the report of a script", () => {
           .replace(/inputs gains .*; /, ""),
       ),
     ).toEqual([
+      "What led to it (times count from the violation):",
       "-90.2 ms a is asked op0: go n=0",
       "state: steps 0 → 1",
       "writes [1,2,3]",
@@ -259,6 +260,8 @@ describe("the report of a script", () => {
       "b, just now:",
       'Receives from a: {"kind":"one"}',
       "Sends and writes nothing",
+      "",
+      expect.stringMatching(/^The decisive step changes \w+ at .*player.test.ts:\d+$/),
     ]);
   });
 

@@ -1,0 +1,51 @@
+/** Shortens the clauses of an event to one line, so that those which show the cause lose the least. */
+import { truncate, truncateMiddle } from "../../engine/narration/text.ts";
+
+/** A part of an event: its input, the change of one field, a write or an answer. */
+export interface Clause {
+  readonly text: string;
+  /** 0 for a clause that may show the cause. A clause with a higher rank is shortened and left out earlier. */
+  readonly rank: number;
+}
+
+/** The length below which a clause says too little. */
+const CLAUSE_MIN = 22;
+/** The number of equal characters that stay before the first difference of an old and a new value. */
+const CONTEXT = 8;
+
+/** Joins clauses with semicolons to a text of at most `room` characters. `…` marks each cut. */
+export function fitClauses(all: readonly Clause[], room: number): string {
+  const whole = all.map(({ text }) => text).join("; ");
+  if (whole.length <= room) return whole;
+  const kept = [...all];
+  const lengthOf = (limit: (clause: Clause) => number) =>
+    kept.reduce((sum, one) => sum + Math.min(one.text.length, limit(one)) + 2, kept.length < all.length ? 1 : -2);
+  const firstRank = Math.min(...all.map(({ rank }) => rank));
+  // The first clause says what the event is, so it always stays.
+  while (kept.length > 1) {
+    const last = kept.slice(1).reduce((worst, one) => (one.rank >= worst.rank ? one : worst));
+    const needed = lengthOf(({ rank }) => (rank === firstRank && last.rank > rank ? 2 * CLAUSE_MIN : CLAUSE_MIN));
+    if (needed <= room) break;
+    kept.splice(kept.lastIndexOf(last), 1);
+  }
+  const limits = new Map(kept.map(({ rank }) => [rank, room]));
+  for (const rank of [...limits.keys()].sort((a, b) => b - a))
+    while (limits.get(rank)! > CLAUSE_MIN && lengthOf((one) => limits.get(one.rank)!) > room)
+      limits.set(rank, limits.get(rank)! - 1);
+  const texts = kept.map(({ text, rank }) => shorten(text, limits.get(rank)!));
+  return truncate([...texts, ...(kept.length < all.length ? ["…"] : [])].join("; "), room);
+}
+
+/** Removes the middle of a text. A change from an old to a new value keeps the place where the two differ. */
+function shorten(text: string, length: number): string {
+  if (text.length <= length) return text;
+  const [, name, old, now] = /^(\S+ )(["[{].*) → (["[{].*)$/.exec(text) ?? [];
+  const each = Math.floor((length - (name?.length ?? length) - " → ".length) / 2);
+  if (old === undefined || now === undefined || each < CONTEXT) return truncateMiddle(text, length);
+  let same = 0;
+  while (same < old.length && old[same] === now[same]) same++;
+  const from = same < each - 2 ? 0 : same - Math.min(CONTEXT, Math.floor(each / 3));
+  const part = (value: string) =>
+    truncate(from === 0 ? value : `…${value.slice(from).replace(/^[\udc00-\udfff]/, "")}`, each);
+  return `${name}${part(old)} → ${part(now)}`;
+}

@@ -1,0 +1,95 @@
+/** Formats the full story of a violation, with all its rules, functions and values. */
+import type { Subject } from "../../engine/narration/narrator.ts";
+import { actorsOf, ColumnFormatter, preciseTimeText, relativeTimeText } from "../../engine/narration/render.ts";
+import { storyEndOf } from "../../engine/narration/story.ts";
+import { printable, truncate } from "../../engine/narration/text.ts";
+import { formatTable, wrapText } from "../../engine/reporters/format.ts";
+import { groupBy } from "../../engine/simulator/collections.ts";
+import type { ComponentText } from "../story/components.ts";
+import { type ReplayResult, violationOf } from "../tasks/replay.ts";
+
+/** @param width the length at which lines are broken; 0 for no limit */
+export function fullStoryLines(replay: ReplayResult, width: number): string[] {
+  return [
+    ...subjectLines(replay, width),
+    ...overviewLines(replay),
+    ...(replay.story.length === 0 ? [] : ["  What led to it (times count from the violation):"]),
+    ...eventLines(replay, width),
+    ...conclusionLines(replay, width),
+  ];
+}
+
+/** Returns a function that formats a time relative to the end of the story. The run must have a violation. */
+export function timeTextIn({ outcome, isScripted }: ReplayResult): (atUs: number) => string {
+  const endUs = storyEndOf(violationOf(outcome)!);
+  return (atUs) => (isScripted === true ? preciseTimeText : relativeTimeText)(endUs - atUs);
+}
+
+/** The end of a story. Its path is never cut, so that an editor can open it. */
+export function conclusionLines({ conclusion }: ReplayResult, width: number): string[] {
+  if (conclusion === undefined) return [];
+  const text = printable(`${truncate(conclusion.text, 160)} ${conclusion.frame.file}:${conclusion.frame.line}`);
+  return ["", ...wrapText(text, width || Number.POSITIVE_INFINITY, "  ").split("\n")];
+}
+
+function subjectLines({ subjects = [] }: ReplayResult, width: number): string[] {
+  const linesOf = ({ name, fields }: Subject) => {
+    const text = printable(fields === "" ? name : `${name}: ${fields}`);
+    return wrapText(text, width || Number.POSITIVE_INFINITY, "      ")
+      .slice(2)
+      .split("\n");
+  };
+  const groups = groupBy(subjects, ({ heading = "Objects in the scenario" }) => heading);
+  return [...groups].flatMap(([heading, group]) => [`  ${heading}:`, ...group.flatMap(linesOf), ""]);
+}
+
+/** @param rowsMax the number of the last rows of each table that are shown */
+export function overviewLines(replay: ReplayResult, rowsMax = Number.POSITIVE_INFINITY): string[] {
+  const timeText = timeTextIn(replay);
+  return (replay.overviews ?? []).flatMap(({ heading, columns, rows: all }) => {
+    const rows = all.slice(-rowsMax);
+    const times = rows.map(({ atUs }) => timeText(atUs));
+    const longest = Math.max(...times.map(({ length }) => length));
+    const body = rows.map(({ event, cells }, i) => [times[i]!.padStart(longest), event, ...cells]);
+    const table = formatTable([["", "", ...columns], ...body].map((row) => row.map(printable)));
+    const part = rows.length < all.length ? ` (the last ${rows.length} of ${all.length} rows)` : "";
+    return [`${printable(heading)}${part}:`, ...table.split("\n")].map((line) => `  ${line}`).concat("");
+  });
+}
+
+function eventLines(replay: ReplayResult, width: number): string[] {
+  const { story, waiting = [], decisive = [], rules = [] } = replay;
+  const timeText = timeTextIn(replay);
+  const actors = Math.max(...story.map((line) => Math.min(30, actorsOf(line).length)));
+  const columns = new ColumnFormatter(width, actors);
+  const times = story.map((line) => timeText(line.atUs));
+  const longest = 2 + Math.max(...times.map(({ length }) => length));
+  const lines = story.flatMap(({ place, continues, isDecisive, ...line }, i) => {
+    const what = place === undefined ? line.what : `${line.what}  [${place}]`;
+    const [time, shown] = continues === true ? ["", { who: "", weight: line.weight, about: [] }] : [times[i]!, line];
+    const mark = isDecisive === true ? ">" : " ";
+    return columns.line(mark + time.padStart(longest - 1), { ...shown, what }, 1, true).split("\n");
+  });
+  return [
+    ...lines,
+    ...componentLines("What should happen next:", waiting, width),
+    ...componentLines(
+      `The decisive step${story.some((line) => line.isDecisive) ? " (marked with >)" : ""}:`,
+      decisive,
+      width,
+    ),
+    ...componentLines("Rules before the violation:", rules, width),
+  ];
+}
+
+function componentLines(title: string, components: readonly ComponentText[], width: number): string[] {
+  const wrap = (text: string, indent: string) =>
+    wrapText(printable(text), width || Number.POSITIVE_INFINITY, indent).split("\n");
+  const lines = components.flatMap(({ heading, facts, calls = [] }) => [
+    ...wrap(heading, "    "),
+    ...facts.flatMap((fact) => wrap(fact, "      ")),
+    ...(calls.length === 0 ? [] : ["      Functions that ran in that step, with their results:"]),
+    ...calls.flatMap((text) => wrap(text, "        ")),
+  ]);
+  return lines.length === 0 ? [] : ["", `  ${title}`, ...lines];
+}
