@@ -274,7 +274,7 @@ function addReplay(root: Command): Command {
     .option("--trace", "also print the trace: who did what, one line per event")
     .option("--tail <n>", "also print the last n lines of the trace", integerOption(1, 1e9))
     .option("--all", "with --trace or --tail: include heartbeats, renewals and acknowledgements")
-    .option("--verbose", "also print the situations that the run reached, and its liveness exemptions")
+    .option("--verbose", "print the full story, with its rules, functions and evidence, and the figures of the run")
     .option(
       "--html <file>",
       "write a page that shows the run and, for models and machines, repeats it with your changes",

@@ -15,10 +15,10 @@ import { formerPropertyOf, mismatchOf, mustCheckInputs, scenarioOfEntry } from "
 import { refuseIgnoredEdits } from "./loader/edited-sources.ts";
 import { withMissedActions } from "./loader/missed-actions.ts";
 import { withProbe } from "./probes/probe.ts";
-import { verdictLines } from "./replay/report.ts";
+import { finalVerdictLine, verdictLines } from "./replay/report.ts";
 import { recheckSteps } from "./tasks/recheck.ts";
 import { redactBatch } from "./tasks/redaction.ts";
-import { replayScenario } from "./tasks/replay.ts";
+import { replayScenario, violationOf } from "./tasks/replay.ts";
 import { shrinkViolation } from "./tasks/tasks.ts";
 import { assertHolds, planTest, reportError, type TestRun } from "./test-run.ts";
 
@@ -33,10 +33,13 @@ export function mustHold(suite: AnySuite, test: TestRun): void {
   const planned = planTest(suite, test);
   const { plan } = planned;
   const modules = [test.module];
-  const fail = (scenario: Scenario, file: string, name = suite.summary) => {
+  const fail = (scenario: Scenario, file: string, name = file, isOutdated = false) => {
     const replayed = { name, suite, scenario, retold: replayScenario(suite, { suite: suite.name, scenario }) };
-    const story = verdictLines({ ...replayed, failure: null, loaded: null, known: [], width: 110, paint: NO_COLORS });
-    throw reportError([...story, "", `  Replay: ${fileReplayCommand(file, modules)}`].join("\n"));
+    const shown = { ...replayed, failure: null, loaded: null, known: [], width: 110, paint: NO_COLORS };
+    const replay = fileReplayCommand(file, modules);
+    const next = isOutdated ? `If its bug is fixed, accept the change: ${replay} --save` : `Replay: ${replay}`;
+    const verdict = violationOf(replayed.retold.outcome) === null ? [] : [finalVerdictLine(shown)];
+    throw reportError([...verdictLines(shown), "", next, ...verdict].join("\n"));
   };
   const corpus = emptyTotals();
   for (const entry of planned.corpus) {
@@ -48,8 +51,14 @@ export function mustHold(suite: AnySuite, test: TestRun): void {
     const result = checked?.result ?? own;
     addRun(corpus, result);
     const why = result.verdict.kind === "unknown" ? `: ${result.verdict.reason}` : "";
+    const isOutdated = result.verdict.kind === "unknown" && result.verdict.change !== undefined;
     if (result.verdict.kind === "unknown" || mismatchOf(entry, result) !== null)
-      fail(checked?.failing ?? scenario, entry.file, `${suite.summary}: ${entry.file} does not end as it should${why}`);
+      fail(
+        checked?.failing ?? scenario,
+        entry.file,
+        `${entry.file}, which does not end as it should${why}`,
+        isOutdated,
+      );
   }
   const tally = new BatchCollector();
   // The searches of single components would soon meet a known finding.

@@ -1,7 +1,7 @@
 /** Runs a single scenario as an assertion, for tests in which fast-check generates and shrinks the scenarios. */
 
 import { workerData } from "node:worker_threads";
-import { describeChangedInputs } from "../engine/harness/campaign/changed-inputs.ts";
+import { judgeChangedInputs } from "../engine/harness/campaign/changed-inputs.ts";
 import { shrunkFrom } from "../engine/harness/campaign/scenario-arbitrary.ts";
 import { candidateFindings } from "../engine/harness/edits/known-findings.ts";
 import { runAudited } from "../engine/harness/run/audit.ts";
@@ -64,8 +64,8 @@ export class ScenarioAsserter {
       fc.pre(wanted === undefined);
       throw redactError(error, redactorFor(this.#suite, scenario));
     }
-    const reason = mustCheckInputs(scenario, result) ? describeChangedInputs(this.#suite, scenario, 0) : null;
-    if (reason !== null) result = { ...result, verdict: { kind: "unknown", reason } };
+    const outdated = mustCheckInputs(scenario, result) ? judgeChangedInputs(this.#suite, scenario, 0) : null;
+    if (outdated !== null) result = { ...result, verdict: outdated };
     if (result.verdict.kind !== "holds") result = redactResult(result, redactorFor(this.#suite, scenario));
     const { verdict, hash, remarks = [] } = result;
     if (verdict.kind === "holds") {
@@ -76,7 +76,11 @@ export class ScenarioAsserter {
     fc.pre(wanted === undefined || (verdict.kind === "violated" && verdict.violation.property === wanted));
     // A replay checks all properties, and so may end earlier, with another hash.
     const run = { scenario, hash: properties === null ? hash : undefined };
-    if (verdict.kind === "unknown") throw this.#failure([`UNDECIDED: ${verdict.reason}`], run);
+    if (verdict.kind === "unknown") {
+      // The test has given a scenario, so its file is not known here.
+      const advice = verdict.change === undefined ? [] : ["If its bug is fixed, replay its file with --save."];
+      throw this.#failure([`UNDECIDED: ${verdict.reason}`, ...advice], run);
+    }
     const { property, explanation } = verdict.violation;
     const lines = [`VIOLATED ${property}: ${explanation}`];
     try {

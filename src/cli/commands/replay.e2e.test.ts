@@ -24,10 +24,13 @@ test("replays one run of a campaign", async () => {
   const seed = seedWith("limited", 2, [1], ({ workload }) => workload.length > 3);
   const { status, stdout } = await replay(String(seed), "--suite", "counter", "--run", "1", "--profile", "limited");
   expect(status).toBe(1);
-  expect(stdout).toContain(`counter, seed ${seed}, profile limited, run 1\n  VIOLATED counter/within-limit`);
-  const before = await replay(String(seed), "--suite", "counter", "--run", "0", "--profile", "limited");
+  expect(stdout).toContain(`counter (your code), replay of run 1 of seed ${seed}\n\n  ✗ counter/within-limit`);
+  expect(stdout).toContain(
+    `\nKeep it as a regression test: npx seatrial replay ${seed} --suite counter --profile limited --run 1 --suites suites.ts --save\nVerdict:`,
+  );
+  const before = await replay(String(seed), "--suite", "counter", "--run", "0", "--profile", "limited", "--verbose");
   expect(before.status).toBe(0);
-  expect(before.stdout).toContain(`counter, seed ${seed}, profile limited, run 0\n  HOLDS`);
+  expect(before.stdout).toContain(`counter, seed ${seed}, profile limited, run 0\n\n  ✓ counter/`);
 });
 
 test("replays several files, and fails if one of them does", async () => {
@@ -44,8 +47,13 @@ test("lists situations only with --verbose, and ends with the verdict", async ()
   const short = await replay(file);
   const long = await replay(file, "--verbose");
   expect([short, long].map(({ stdout }) => stdout.includes("Reached: counter/"))).toEqual([false, true]);
-  expect(short.stdout).toMatch(/\nVerdict: HOLDS\n$/);
-  expect((await replayExpecting("")).stdout).toMatch(/\nVerdict: VIOLATED counter\/within-limit\n$/);
+  expect([short, long].map(({ stdout }) => stdout.includes("; hash "))).toEqual([false, true]);
+  expect(short.stdout).toMatch(
+    /\nTest other scenarios: npx seatrial run suites.ts\nVerdict: HOLDS in this run of your code\n$/,
+  );
+  const violated = (await replayExpecting("")).stdout;
+  expect(violated).toMatch(/\nVerdict: VIOLATED in this run of your code\n$/);
+  expect(violated.match(/HOLDS|VIOLATED|UNDECIDED|within-limit/g)).toEqual(["within-limit", "VIOLATED"]);
 });
 
 describe("a failure of a user's suite", () => {
@@ -64,7 +72,7 @@ describe("a failure of a user's suite", () => {
     ]);
     expect(saved.status).toBe(1);
     expect(saved.stdout).toContain("Later runs only try the files in scenarios/counter.");
-    expect((await inProcess(["replay", reports.at("kept.yaml")])).stdout).toContain("VIOLATED counter/within-limit");
+    expect((await inProcess(["replay", reports.at("kept.yaml")])).stdout).toContain("✗ counter/within-limit");
   });
 
   test("does not load a module outside the project", async () => {
@@ -107,7 +115,7 @@ test("shows the trace before an internal error", async () => {
 test("ends with status 0 when the file expects the violation", async () => {
   const { status, stdout } = await replay("scenarios/counter/beyond-limit.yaml");
   expect(status).toBe(0);
-  expect(stdout).toContain("VIOLATED counter/within-limit");
+  expect(stdout).toContain("✗ counter/within-limit");
   expect(stdout).toContain("As its file expects.");
 });
 
@@ -121,7 +129,7 @@ test.each([
     1,
     "  Not as its file expects: expected it to violate counter/copies-converge; it violates counter/within-limit",
   ],
-  ["it is expected to hold", "expect: {verdict: holds}", 1, 1, "  Not as its file expects: scenario: c1 counted to 2"],
+  ["it is expected to hold", "expect: {verdict: holds}", 1, 1, "  Not as its file expects: it should hold."],
   [
     "it holds against what is expected",
     "expect: {verdict: violated}",
@@ -132,7 +140,7 @@ test.each([
 ])("compares the verdict with the file's expectation: %s", async (_case, expectation, limit, expectedStatus, said) => {
   const { status, stdout } = await replayExpecting(expectation, limit);
   expect(status).toBe(expectedStatus);
-  expect(stdout).toContain(limit === 1 ? "  VIOLATED counter/within-limit" : "  HOLDS");
+  expect(stdout).toContain(limit === 1 ? "  ✗ counter/within-limit" : "  ✓ counter/within-limit");
   if (said === null) expect(stdout).not.toMatch(/as its file expects/i);
   else expect(stdout).toContain(said);
 });
@@ -142,7 +150,7 @@ describe("the trace", () => {
 
   test("is printed after the verdict and the story of the violation", async () => {
     const { stdout } = await replay(file, "--trace");
-    expect(stdout).toMatch(/VIOLATED counter\/within-limit[\s\S]* What led to it[\s\S]*\n {3}\d\.\d{3} s {2}\S/);
+    expect(stdout).toMatch(/✗ counter\/within-limit[\s\S]*\n> [\s\S]*\n {3}\d\.\d{3} s {2}\S/);
     const { stdout: last } = await replay(file, "--tail", "2");
     const lines = stdout.split("\n").filter((line) => /^ {3}\d\.\d{3} s/.test(line));
     expect(lines.length).toBeGreaterThan(2);
@@ -158,7 +166,7 @@ describe("the trace", () => {
     expect(events[0]).toMatchObject({ event: 0, atUs: 0, process: "c1", kind: "words", text: "boot" });
     expect(events.at(-1)).toMatchObject({ process: null, text: expect.stringMatching(/^violated counter/) });
     expect(events.map(({ kind }) => kind)).toEqual(expect.arrayContaining(["request", "reply"]));
-    expect(stderr).toContain("VIOLATED counter/within-limit");
+    expect(stderr).toContain("✗ counter/within-limit");
   });
 
   test("can go to a file", async () => {
@@ -167,7 +175,7 @@ describe("the trace", () => {
     expect(readFileSync(written, "utf8")).toMatch(/VIOLATED counter\/within-limit.*\n$/);
     const json = reports.at("trace.jsonl");
     const { stdout } = await replay(file, "--trace-file", json, "--json");
-    expect(stdout).toContain("VIOLATED counter/within-limit");
+    expect(stdout).toContain("✗ counter/within-limit");
     for (const line of readFileSync(json, "utf8").trimEnd().split("\n"))
       expect(JSON.parse(line)).toHaveProperty("kind");
   });

@@ -13,6 +13,7 @@ import { OutputFiles } from "../../runner/failure-files.ts";
 import { suiteNamedAtStart } from "../../runner/loader/document.ts";
 import { UsageError } from "../../runner/loader/usage-error.ts";
 import { assertWritable, warn } from "../../runner/loader/writing.ts";
+import { nextStepLine } from "../../runner/replay/next-step.ts";
 import {
   isInCorpus,
   type Regression,
@@ -127,7 +128,7 @@ export async function replayCommand(
         return replayer.attemptOf(run, options.attempt);
       },
     );
-    if (given.withoutScenario !== undefined) return reportAttempt(given.name, given.withoutScenario);
+    if (given.withoutScenario !== undefined) return reportAttempt(given, given.withoutScenario, options);
     applyFindings(suites);
     const isShrunk = Boolean(given.failure?.shrinking) || options.edits !== undefined;
     const mustShrink = options.shrink ?? (savesRegression && !isShrunk && !isServed);
@@ -138,8 +139,13 @@ export async function replayCommand(
     const writeJson = (saved: object) => output.write(saveFile!, `${JSON.stringify(saved, null, 2)}\n`, modeOf(source));
     // The run may never end, so the file is written before it, and gets its inputs afterwards.
     if (savesJson) writeJson(source.scenario);
-    const { replayed, print } = await replayAndPrint(replayer, source, options, debugging?.replayFunction(variant));
-    const { retold: replay, known, scenario, failure, paint } = replayed;
+    const { replayed, print, note } = await replayAndPrint(
+      replayer,
+      source,
+      options,
+      debugging?.replayFunction(variant),
+    );
+    const { retold: replay, scenario } = replayed;
     if (shrunk !== null) {
       const sizes = {
         actionsBefore: report.countActions(given.scenario),
@@ -147,34 +153,42 @@ export async function replayCommand(
         eventsBefore: shrunk.before.events,
         eventsAfter: shrunk.after.events,
       };
-      print(`  ${describeShrinking(sizes)}.`);
+      const { actionsBefore, actionsAfter, eventsAfter } = sizes;
+      // Equal numbers of events are not printed.
+      const isBrief = !options.verbose && actionsAfter < actionsBefore;
+      note(`  ${describeShrinking(isBrief ? { ...sizes, eventsBefore: eventsAfter } : sizes)}.`);
       const { exhausted, stoppedBy = "budget" } = shrunk.after.shrinking!;
       if (stoppedBy === "interrupt") interrupt?.abort();
-      if (exhausted) print(`  ${SHRINKING_STOPPED[stoppedBy]}`);
+      if (exhausted) note(`  ${SHRINKING_STOPPED[stoppedBy]}`);
     }
     if (replay.outcome.kind === "ended")
-      print(...compareWithReport(options, (shrunk?.before ?? replay.outcome.result).hash, replayed));
-    print(...(given.otherAttempts ?? []).map((sentence) => wrapText(printable(sentence), replayed.width, "  ")));
-    const isNew = violationOf(replay.outcome) !== null && known.length === 0 && !(failure?.bug ?? given.bug);
+      note(...compareWithReport(options, (shrunk?.before ?? replay.outcome.result).hash, replayed));
+    const attempts = [given.otherAttempts ?? [], (options.verbose && given.passedAttempts) || []].flat();
+    note(...attempts.map((sentence) => wrapText(printable(sentence), replayed.width, "  ")));
     if (savesJson && source.suite.inputs !== undefined && replayed.variation === undefined)
       writeJson(await replayer.scenarioToSave(replayed));
     // A regression test that accepts the present inputs of its simulation stays in its file.
     const isRenewed = source.suite.inputs && scenario.expect?.regressionOf && violationOf(replay.outcome) === null;
     const file = saveFile ?? (isRenewed && /\.ya?ml$/.test(what ?? "") ? what : undefined);
-    if (savesRegression) print(...saveRegression(await replayer.regressionOf(replayed, format?.module), file, output));
-    else if (isNew && save === undefined && scenario.expect === undefined)
-      print(
-        paint.faint(
-          `  Add --save to ${options.edits !== undefined ? "" : "shrink it and "}keep it as a regression test.`,
-        ),
-      );
+    // The JSON file has the given scenario, and not its variation.
+    const hasJson = savesJson && output.complete && replayed.variation === undefined;
+    let saved = hasJson ? { file: saveFile!, isRegression: false } : undefined;
+    if (savesRegression) {
+      const regression = await replayer.regressionOf(replayed, format?.module);
+      const target = file ?? regressionFile(regression);
+      if (output.write(target, renderRegression(regression), modeOf(regression))) {
+        note(...savedLines(regression, target, target === what));
+        saved = { file: target, isRegression: true };
+      }
+    }
     if (html !== undefined && replay.outcome.kind === "fault" && isEndlessCondition(replay.outcome))
       warn("seatrial: no page was written, because a browser could not stop the condition");
     else if (html !== undefined && !hasDied(replay) && output.write(html, await replayer.renderPage(replayed)))
-      print(`  Open it in a browser: ${displayPath(html)}`);
+      note(`  Open it in a browser: ${displayPath(html)}`);
     if (replay.fileFault !== null) warn(`seatrial: ${displayPath(traceFile!)}: cannot be written: ${replay.fileFault}`);
     debugging?.assertStopped();
-    print(report.finalVerdictLine(replayed));
+    const modules = isServed ? null : variant.modules;
+    print("", nextStepLine(replayed, { what, options, modules, saved }), report.finalVerdictLine(replayed));
     return statusOf(replayed, output);
   } finally {
     await replayer.close();
@@ -188,36 +202,48 @@ async function replayAndPrint(
   options: ReplayCommandOptions,
   replayHere: Parameters<Replayer["run"]>[2],
 ) {
-  const { json = false, all = false, trace = false, traceFile: file = null } = options;
-  const format = { json, all, width: process.stdout.columns ?? WIDTH };
+  const { json = false, all = false, trace = false, traceFile: file = null, verbose = false } = options;
+  const format = { json, all, width: process.stdout.columns || WIDTH };
   const printsTrace = trace || options.tail !== undefined || (json && file === null);
   const tail = trace ? 0 : (options.tail ?? 0);
   // With --json, standard output has events only, so that a program can read it.
   const stream = json && printsTrace ? process.stderr : process.stdout;
   const print = (...lines: readonly string[]) => void stream.write(lines.map((line) => `${line}\n`).join(""));
+  let hasNotes = false;
+  /** Prints lines of the paragraph that follows the story. */
+  const note = (...lines: readonly string[]) => {
+    print(...(hasNotes || lines.length === 0 ? [] : [""]), ...lines);
+    hasNotes ||= lines.length > 0;
+  };
   setStatus("running the scenario");
   const style = { width: format.width, paint: colorsFor(stream) };
   // The report of a printed command has already said whether known findings explain the run, so its story does not wait.
   const isReported = options.check !== undefined;
-  const run = await replayer.run(source, { format, tail, file }, replayHere, (replay) => {
-    if (isReported) print(...report.verdictLines({ ...source, ...style, retold: replay, known: [] }));
+  const run = await replayer.run(source, { format, tail, file, namesCalls: verbose }, replayHere, (replay) => {
+    if (isReported) print(...report.verdictLines({ ...source, ...style, retold: replay, known: [] }, verbose));
   });
   const replayed = { ...run, ...style };
-  print(...(isReported ? report.findingLines(replayed) : report.verdictLines(replayed)));
+  if (isReported) note(...report.findingLines(replayed));
+  else print(...report.verdictLines(replayed, verbose));
   if (printsTrace) {
     print("");
     if (tail === 0) await replayer.streamTrace(replayed, format, process.stdout);
     for (const line of run.retold.tail) process.stdout.write(`${line}\n`);
-    print(...report.omittedLinesHint(run.retold), "");
+    print(...report.omittedLinesHint(run.retold));
+    hasNotes = false;
   }
-  print(...report.runSummaryLines(replayed, options.verbose));
-  return { replayed, print };
+  note(...report.runSummaryLines(replayed, verbose));
+  return { replayed, print, note };
 }
 
 /** Prints the end of an attempt that no scenario repeats. */
-function reportAttempt(name: string, end: NonNullable<report.ReplaySource["withoutScenario"]>): ExitStatus {
+function reportAttempt(
+  source: report.ReplaySource,
+  end: NonNullable<report.ReplaySource["withoutScenario"]>,
+  { verbose }: ReplayCommandOptions,
+): ExitStatus {
   const text = "reason" in end ? end.reason : `ERROR: ${end.message}`;
-  process.stdout.write(`${printable(name)}\n  ${printableLines(text)}\nVerdict: UNDECIDED\n`);
+  process.stdout.write(`${report.titleLine(source, verbose)}\n\n  ? ${printableLines(text)}\n\nVerdict: UNDECIDED\n`);
   return "reason" in end ? EXIT.undecided : isConditionError(end) ? EXIT.usage : EXIT.fault;
 }
 
@@ -246,18 +272,23 @@ function compareWithReport(
   return [`  This is the scenario of the report. ${outcome}`, ...varying];
 }
 
-/** Writes a regression test file, and returns the lines that tell the user about it. */
-function saveRegression(regression: Regression, given: string | undefined, output: OutputFiles): string[] {
-  const { suite, scenario } = regression;
-  const file = given ?? regressionFile(regression);
-  if (!output.write(file, renderRegression(regression), modeOf(regression))) return [];
+/**
+ * Returns the lines that tell the user about a saved regression test.
+ *
+ * @param isReplaced whether the file is the one that was replayed
+ */
+function savedLines(regression: Regression, file: string, isReplaced: boolean): string[] {
+  const { suite, scenario, verdict } = regression;
+  const path = printable(displayPath(file));
+  const change = isReplaced && verdict?.kind === "unknown" ? verdict.change : undefined;
+  const saved = change === undefined ? `Saved: ${path}` : `Updated ${path} for the change of ${printable(change)}.`;
   const use = isInCorpus(regression, file)
     ? `Commit it: every later run ${realOf(suite) === undefined ? "" : "with --real "}tries it first.`
     : `Later runs only try the files in ${scenarioDirectory(regression)}.`;
   const warning = holdsSecrets(suite, scenario)
     ? ["  It has values of Secrets. Replace them before you share it."]
     : [];
-  return [`  Saved: ${printable(displayPath(file))}`, ...warning, `  ${use}`];
+  return [`  ${saved}`, ...warning, `  ${use}`];
 }
 
 /**

@@ -63,7 +63,7 @@ export async function firstFailingAttempt(
   // The replay makes the run itself anyway, so it is needed here only to choose among several failures.
   if (holds(side)) {
     const made = describeSideSearches([{ searches: side.sums.bySearch! }]);
-    return made.length === 0 ? source : { ...source, otherAttempts: [`No new violation in its ${joinNames(made)}.`] };
+    return made.length === 0 ? source : { ...source, passedAttempts: `No new violation in its ${joinNames(made)}.` };
   }
   const main = await make("main");
   const [first, ...others] = firstOfEachCause(source, joinBatches([side, main]));

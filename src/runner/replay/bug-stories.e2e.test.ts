@@ -1,7 +1,8 @@
-import { copyFileSync } from "node:fs";
+import { copyFileSync, readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { Reports, seatrial } from "../../../test/cli.ts";
+import { scenarioOf } from "../../engine/harness/campaign/campaign.ts";
 import type { Failure } from "../../engine/harness/results/failure.ts";
 import type { Scenario } from "../../engine/harness/suite/scenario.ts";
 import { decode } from "../../engine/harness/suite/schema.ts";
@@ -9,6 +10,7 @@ import { raftSuite } from "../../raft-suites/raft/suite.ts";
 import { loadBug, patchedBug } from "../bugs/catalogue.ts";
 import type { PatchedBug } from "../tasks/attribution.ts";
 import { WorkerPool } from "../workers/pool.ts";
+import { storyLines } from "./report.ts";
 
 const top = fileURLToPath(new URL("../../..", import.meta.url));
 const pool = new WorkerPool({ workers: 1, suites: [] });
@@ -40,7 +42,11 @@ beforeAll(async () => {
 async function storyOf(scenario: Scenario, bug: PatchedBug) {
   const format = { json: false, all: false, width: 0 };
   const task = { suite: scenario.suite, scenario, bug, recorded: "", format, tail: 1e6, file: null };
-  const { outcome, story, tail } = await pool.run("retell", task);
+  const replay = await pool.run("retell", task);
+  const { outcome, story, tail } = replay;
+  const short = storyLines(replay, 116);
+  expect(short.length).toBeLessThanOrEqual(35);
+  expect(short.filter(({ length }) => length > 116)).toEqual([]);
   if (outcome.kind !== "ended" || outcome.result.verdict.kind !== "violated") throw new Error("nothing is violated");
   const lines = story.map(({ what }) => what);
   expect(lines.filter((what) => what.startsWith("FAULT")).length).toBeGreaterThanOrEqual(scenario.faults.length);
@@ -73,6 +79,19 @@ test("the decisive step is the one that a property has judged, although it fails
   expect(decisive![0]!.heading).toMatch(/ ago:$/);
   expect(decisive![0]!.facts.join()).toContain('"lastLogTerm":1');
   expect(decisive![0]!.calls).toContainEqual(expect.stringMatching(/^models\/raft\/log.ts: .*lastTerm → 0/));
+}, 120_000);
+
+test("the short story of the README's broken Raft ends at the function that computed the commit index", async () => {
+  const scenario = scenarioOf(raftSuite, { seed: 1, profile: raftSuite.profiles["quick"]! }, 2);
+  const file = new URL("../../../models/raft/commit.ts", import.meta.url);
+  const edit = { file: file.href, find: "termAt(state.log, index) !== state.currentTerm", replace: "false" };
+  const bug = { patch: { name: "old term", edits: [edit] }, properties: ["raft/commit-only-current-term"] };
+  const replay = await pool.run("retell", { suite: "raft", scenario, bug });
+  const line = readFileSync(file, "utf8").split("\n").indexOf("  return index;") + 1;
+  expect(storyLines(replay, 116).at(-1)).toMatch(
+    new RegExp(`sets commitIndex to \\d+, which leaderCommitIndex returns at models/raft/commit.ts:${line}$`),
+  );
+  expect(replay.checkedAt).toMatch(/^properties\/raft\/commit-only-current-term.ts:\d+$/);
 }, 120_000);
 
 test("the story of a stale read has six faults, and the answer that told a client of the later index", async () => {

@@ -152,6 +152,11 @@ export class ReplayCommands {
     return this.#command(shellQuote(file), null, shrink);
   }
 
+  /** Returns the command that records today's inputs in an outdated regression test. */
+  forAccepting(file: string): string {
+    return `${this.#command(shellQuote(projectPath(file)), null, false)} --save`;
+  }
+
   #command(subject: string, run: KnownRun | null, shrink: boolean): string {
     const { modules, findings = [] } = this.#settings;
     const findingsOption = findings.map((path) => ` --findings ${shellQuote(projectPath(path))}`).join("");

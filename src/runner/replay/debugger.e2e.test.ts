@@ -70,7 +70,7 @@ describe.each([
   }
 
   test("waits under --inspect at the event, steps into a built-in model, and keeps its hash", async () => {
-    const debuggee = replay("--inspect=127.0.0.1:0", RAFT, "--break-at", "2", "--json");
+    const debuggee = replay("--inspect=127.0.0.1:0", RAFT, "--break-at", "2", "--json", "--verbose");
     await debuggee.attach(WAITING, SKIPPED);
     const stop = await debuggee.paused();
     const locals = await debuggee.evaluate(stop, "({ event, process: processId, kind: input.kind, from: input.from })");
@@ -82,7 +82,7 @@ describe.each([
     const events = debuggee.output.match(/^\{"event":2,.*/gm)!.map((line) => JSON.parse(line));
     expect(events[0]).toMatchObject(locals as object);
     const hashOf = (output: string) => /; hash (\w+)/.exec(output)![1];
-    expect(hashOf(debuggee.output)).toBe(hashOf((await inProcess(["replay", scenarioFile(RAFT)])).stdout));
+    expect(hashOf(debuggee.output)).toBe(hashOf((await inProcess(["replay", scenarioFile(RAFT), "--verbose"])).stdout));
   });
 
   test("stops under --inspect-brk once, and steps into a user's TypeScript machine", async () => {

@@ -49,7 +49,7 @@ export class DebugSession {
       // An audit repeats the run and its calls, so each breakpoint would be hit several times.
       if (suite.isAudited === true) warn("seatrial: a debugged run is not audited for state outside the machine");
       return outsidePromiseJobs(suite, () =>
-        replayScenario({ ...suite, isAudited: false }, { ...task, beforeEvent: this.#beforeEvent }),
+        replayScenario({ ...suite, isAudited: false }, { ...task, namesCalls: false, beforeEvent: this.#beforeEvent }),
       );
     };
   }

@@ -100,12 +100,11 @@ export class Replayer {
    */
   async run(
     source: ReplaySource,
-    kept: Pick<ReplayTask, "format" | "tail" | "file">,
+    kept: Pick<ReplayTask, "format" | "tail" | "file" | "namesCalls">,
     replayHere?: (task: ReplayTask) => Promise<ReplayResult>,
     onRun?: (replay: ReplayResult) => void,
   ): Promise<Omit<ReplayedRun, "width" | "paint">> {
-    const replayTask =
-      replayHere ?? ((task) => this.#pool.run("retell", { ...task, namesCalls: true }, this.#timeout()));
+    const replayTask = replayHere ?? ((task) => this.#pool.run("retell", task, this.#timeout()));
     const task = { ...taskOf(source), ...kept, recorded: source.failure?.eventHashes };
     const replay = await replayTask(task).catch((error): ReplayResult => {
       if (!(error instanceof WorkerDeath)) throw error;
@@ -161,6 +160,7 @@ export class Replayer {
     return {
       ...source,
       name: `${source.name}, variation ${variations}`,
+      shortName: source.shortName && `${source.shortName}, variation ${variations}`,
       scenario,
       loaded: null,
       variation: { replay },

@@ -13,7 +13,7 @@ const pool = new WorkerPool({ workers: 1, suites: [] });
 afterAll(() => pool.close());
 
 /**
- * The first screen of `replay`, without colours and known findings. Times, event numbers, line numbers, callers and the fields of messages are removed, because every change
+ * The first screen of `replay --verbose`, without colours and known findings. Times, event numbers, line numbers, callers and the fields of messages are removed, because every change
  * of a model shifts them.
  */
 async function firstScreen(file: string): Promise<string> {
@@ -23,7 +23,7 @@ async function firstScreen(file: string): Promise<string> {
   const format = { json: false, all: false, width: 120 };
   const replay = await pool.run("retell", { suite: suite.name, scenario, recorded: "", format, tail: 0, file: null });
   const subject = { name: file, suite, scenario, failure: null, loaded, known: [] };
-  const lines = verdictLines({ ...subject, retold: replay, width: 1000, paint: NO_COLORS });
+  const lines = verdictLines({ ...subject, retold: replay, width: 1000, paint: NO_COLORS }, true);
   return `${lines.join("\n")}\n`
     .replace(/ at [\d.]+ s, event [\d,]+$/m, "")
     .replace(/^( +(?:Receives|Is asked|Sends|Answers|Writes)[^:\n]*: \{"kind":"\w+").*/gm, "$1…}")

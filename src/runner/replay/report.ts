@@ -2,6 +2,7 @@ import { limitsOf } from "../../engine/checkers/decide.ts";
 import type { Finding } from "../../engine/harness/edits/known-findings.ts";
 import { describeAffected } from "../../engine/harness/edits/known-findings.ts";
 import type { Failure } from "../../engine/harness/results/failure.ts";
+import { testedBy } from "../../engine/harness/results/suite-result.ts";
 import { applicableProperties, remarksOnComponent } from "../../engine/harness/run/applicable-properties.ts";
 import { isConditionError, isContractError, type RunError } from "../../engine/harness/run/condition-error.ts";
 import { distinctExemptions, type RunResult, type Violation } from "../../engine/harness/run/run.ts";
@@ -9,13 +10,15 @@ import type { Scenario } from "../../engine/harness/suite/scenario.ts";
 import type { AnySuite } from "../../engine/harness/suite/suite.ts";
 import { decideRun } from "../../engine/harness/verdict/decisions.ts";
 import { formatCount, pluralize } from "../../engine/narration/numbers.ts";
+import { propertyNameIn } from "../../engine/narration/property-names.ts";
 import { citedSourceOf } from "../../engine/narration/sources.ts";
-import { printable, printableLines, truncate } from "../../engine/narration/text.ts";
+import { joinNames, printable, printableLines, truncate, truncateMiddle } from "../../engine/narration/text.ts";
 import { formatSeconds, wrapText } from "../../engine/reporters/format.ts";
 import { nameOfFinding } from "../../engine/reporters/known-findings.ts";
 import type { Colors } from "../../engine/reporters/text.ts";
 import type { ScriptEvent } from "../../engine/simulator/script/schema.ts";
 import { renderLine } from "../../engine/simulator/trace.ts";
+import { isReadAtTerminal } from "../../os/ci.ts";
 import { mismatchOf } from "../loader/corpus.ts";
 import { NODE_VERSION, VERSION } from "../loader/project.ts";
 import type { LoadedScenario } from "../loader/scenarios.ts";
@@ -27,6 +30,8 @@ import { shortStoryLines } from "./short-story.ts";
 /** The scenario that is replayed, and where it comes from. */
 export interface ReplaySource {
   readonly name: string;
+  /** The name on the first screen, if `name` has a profile, a search or a digest. */
+  readonly shortName?: string | undefined;
   readonly suite: AnySuite;
   readonly scenario: Scenario;
   /** The recorded failure, if the scenario comes from a failure file. */
@@ -35,8 +40,10 @@ export interface ReplaySource {
   readonly loaded: LoadedScenario | null;
   /** The seeded bug of `--bug`. A failure file names its own. */
   readonly bug?: PatchedBug;
-  /** For a run of a campaign: sentences about the other attempts that belong to its number. */
+  /** For a run of a campaign: sentences about the other attempts of its number that violate a property. */
   readonly otherAttempts?: readonly string[];
+  /** For a run of a campaign: a sentence about the other attempts of its number, if they all hold. */
+  readonly passedAttempts?: string;
   /** The end of an attempt that no scenario repeats. It is reported in place of the scenario. */
   readonly withoutScenario?: RunError | { readonly reason: string };
   /** Set if the scenario is a variation of a saved failure, with the command that replays only this variation. */
@@ -59,47 +66,87 @@ export interface ReplayedRun extends ReplaySource {
   readonly paint: Colors;
 }
 
-/** Returns the first lines of a replay's output: the verdict, and the events that led to a violation. */
-export function verdictLines(replayed: ReplayedRun): string[] {
-  const { name, failure, suite, retold: replay, paint, width } = replayed;
-  const title = printable(
-    failure === null || failure.bug === null ? name : `${name}, with the seeded bug ${failure.bug}`,
-  );
+const SUBJECTS = { user: "your code", models: "the built-in models", real: "the real components" } as const;
+
+/** The maximum number of properties that a pass names, and that of the lines of an explanation, without `--verbose`. */
+const PROPERTIES_MAX = 8;
+const EXPLANATION_LINES_MAX = 6;
+
+/** Returns the first line of a replay's output, which says what is replayed. */
+export function titleLine({ name, shortName = name, suite, failure }: ReplaySource, isVerbose = false): string {
+  const bug = failure === null || failure.bug === null ? "" : `, with the seeded bug ${failure.bug}`;
+  return printable(`${suite.name} (${SUBJECTS[testedBy(suite)]}), replay of ${isVerbose ? name : shortName}${bug}`);
+}
+
+/** Returns the first lines of a replay's output: its title, its properties, and the events that led to a violation. */
+export function verdictLines(replayed: ReplayedRun, isVerbose = false): string[] {
+  return [titleLine(replayed, isVerbose), "", ...outcomeLines(replayed, isVerbose)];
+}
+
+function outcomeLines(replayed: ReplayedRun, isVerbose: boolean): string[] {
+  const { retold: replay, paint, width } = replayed;
   const { outcome } = replay;
   if (outcome.kind === "fault") {
     const kind = isConditionError(outcome)
       ? `${paint.bad("ERROR")} in ${isContractError(outcome) ? "the machine" : "a condition"}`
       : `${paint.bad("INTERNAL ERROR")} in a model or in seatrial`;
-    const message = `  ${kind}: ${printableLines(outcome.message)}`;
-    const before = `  The trace has ${pluralize(replay.lines, "line")} before the error; --tail 40 shows the last ones.`;
-    return [title, message, ...(replay.lines > 0 ? [before] : [])];
+    const before = `  The trace has ${pluralize(replay.lines, "line")} before the error.`;
+    return [`  ${kind}: ${printableLines(outcome.message)}`, ...(replay.lines > 0 ? [before] : [])];
   }
   const { verdict } = outcome.result;
   switch (verdict.kind) {
-    case "holds": {
-      const count = applicableProperties(suite, replayed.scenario).filter(({ kind }) => kind !== "sometimes").length;
-      return [title, `  ${paint.good("HOLDS")}: ${pluralize(count, "property", "properties")} checked`];
-    }
+    case "holds":
+      return passLines(outcome.result, replayed, isVerbose);
     case "unknown":
-      return [title, `  ${paint.doubtful("UNDECIDED")}: ${printable(verdict.reason)}`];
-    case "violated":
+      return [`  ${paint.doubtful("?")} ${wrapText(printable(verdict.reason), width, "    ").trimStart()}`];
+    case "violated": {
+      const story = storyLines(replay, width, isVerbose);
       return [
-        title,
-        ...violationText(verdict.violation, replayed),
-        "",
-        ...storyLines(replay, width),
-        "",
-        ...evidenceText(verdict.violation, replayed),
+        ...violationText(verdict.violation, replayed, isVerbose),
+        ...(story.length === 0 ? [] : ["", ...story]),
+        ...(isVerbose ? ["", ...evidenceText(verdict.violation, replayed)] : []),
       ];
+    }
   }
 }
 
-function violationText(violation: Violation, replayed: ReplayedRun): string[] {
-  const { paint, width } = replayed;
-  const { property, explanation, event, atUs } = violation;
+/** Names the properties that a run has checked, the user's own first, and says what it has not tested. */
+function passLines({ excuse, reached }: RunResult, replayed: ReplayedRun, isVerbose: boolean): string[] {
+  const { suite, scenario, paint, width } = replayed;
+  const all = applicableProperties(suite, scenario)
+    .filter(({ kind }) => kind !== "sometimes")
+    .sort((a, b) => Number(a.isImplicit === true) - Number(b.isImplicit === true));
+  const checked = all.filter(
+    ({ id, kind, required }) =>
+      !(kind === "eventually" && excuse !== null) &&
+      !(required === true && !reached.includes(id)) &&
+      !scenario.tolerates?.includes(id),
+  );
+  const nameOf = ({ id }: { readonly id: string }) => printable(propertyNameIn(suite, id));
+  const shown = isVerbose ? checked : checked.slice(0, PROPERTIES_MAX);
+  const more = checked.length - shown.length;
+  const unchecked = all.filter((one) => !checked.includes(one)).map((one) => truncate(nameOf(one), 80));
+  const untested = [
+    ...(unchecked.length === 0 ? [] : [joinNames(unchecked, isVerbose ? unchecked.length : 3)]),
+    "other schedules, faults and requests",
+    ...(testedBy(suite) === "models" ? ["any code outside the built-in models"] : []),
+  ];
   return [
-    `  ${paint.bad("VIOLATED")} ${printable(property)} at ${(atUs / 1e6).toFixed(3)} s, event ${formatCount(event)}`,
-    wrapText(printable(explanation), width, "  "),
+    ...shown.map((one) => `  ${paint.good("✓")} ${isVerbose ? nameOf(one) : truncate(nameOf(one), width - 4)}`),
+    ...(more > 0 ? [`    and ${pluralize(more, "more property", "more properties")}`] : []),
+    wrapText(`Not tested in this run: ${untested.join("; ")}.`, width, "  "),
+  ];
+}
+
+function violationText({ property, explanation }: Violation, replayed: ReplayedRun, isVerbose: boolean): string[] {
+  const { suite, retold: replay, paint, width } = replayed;
+  const name = propertyNameIn(suite, property);
+  const text = isVerbose
+    ? printable(explanation)
+    : truncateMiddle(printable(explanation), EXPLANATION_LINES_MAX * width);
+  return [
+    `  ${paint.bad("✗")} ${printable(replay.checkedAt === undefined ? name : `${name} (${replay.checkedAt})`)}`,
+    ...(explanation === `does not hold: ${name}` ? [] : [wrapText(text, width, "    ")]),
     ...findingLines(replayed),
   ];
 }
@@ -109,8 +156,8 @@ export function findingLines({ paint, width, known, afterFixes }: ReplayedRun): 
   return [
     ...known
       .map((finding) => `Known finding ${nameOfFinding(finding)}: ${finding.title} (${describeAffected(finding)}).`)
-      .map((text) => paint.good(wrapText(printable(text), width, "  "))),
-    ...(afterFixes ? [paint.doubtful(wrapText(printable(afterFixesText(afterFixes)), width, "  "))] : []),
+      .map((text) => paint.good(wrapText(printable(text), width, "    "))),
+    ...(afterFixes ? [paint.doubtful(wrapText(printable(afterFixesText(afterFixes)), width, "    "))] : []),
   ];
 }
 
@@ -120,7 +167,7 @@ export function afterFixesText({ property, explanation }: Violation): string {
 
 /** The values that prove the violation, the code that checks the property, and its source. */
 function evidenceText(
-  { property, evidence }: Violation,
+  { property, evidence, atUs, event }: Violation,
   { suite, retold: replay, paint, width }: ReplayedRun,
 ): string[] {
   const source = citedSourceOf(suite.properties.find(({ id }) => id === property));
@@ -128,6 +175,7 @@ function evidenceText(
   // The story shows the step at `stepAtUs`, with a relative time.
   const figures = Object.entries(evidence).filter(([key, value]) => !isEmpty(value) && key !== "stepAtUs");
   return [
+    `  Violation of ${printable(property)} at ${(atUs / 1e6).toFixed(3)} s, event ${formatCount(event)}`,
     ...(figures.length === 0 ? [] : ["  Evidence:"]),
     ...figures.map(([key, value]) => truncate(printable(`    ${key}: ${JSON.stringify(value) ?? ""}`), width)),
     ...(replay.checkedIn === undefined ? [] : [paint.faint(`  Checked in: ${printable(replay.checkedIn)}`)]),
@@ -151,28 +199,28 @@ export function omittedLinesHint({ leftOut }: ReplayResult): string[] {
     : [`  ${pluralize(leftOut, "line")} with heartbeats, renewals and acknowledgements hidden; --all shows them.`];
 }
 
-/** Returns lines with the run's statistics, and whether it went as recorded or expected. */
+/** Returns lines that say whether the run went as recorded or expected, with its statistics if they are verbose. */
 export function runSummaryLines(replayed: ReplayedRun, isVerbose = false): string[] {
   const { retold: replay, failure, loaded, paint, width } = replayed;
   if (replay.outcome.kind === "fault") return [];
   const { result } = replay.outcome;
   const { hash, events, virtualUs, faultCounts } = result;
   const faults = Object.entries(faultCounts).map(([kind, number]) => `${kind} ${number}`);
-  const text = [
-    `  ${pluralize(events, "event")}, ${formatSeconds(virtualUs / 1e6)} of virtual time; faults: ${faults.length === 0 ? "none" : faults.join(", ")}; hash ${hash}`,
-  ];
-  if (isVerbose) text.push(...detailLines(result, width));
+  const figures = `  ${pluralize(events, "event")}, ${formatSeconds(virtualUs / 1e6)} of virtual time; faults: ${faults.length === 0 ? "none" : faults.join(", ")}; hash ${hash}`;
+  const text = isVerbose ? [figures, ...detailLines(result, width)] : [];
   const lists = isVerbose ? [] : remarksOnComponent(replayed.suite, replayed.scenario);
   for (const remark of result.remarks ?? [])
     if (!lists.includes(remark)) text.push(wrapText(`Note: ${printable(remark)}.`, width, "  "));
-  if (failure !== null && replayed.variation === undefined) text.push(...compare(failure, result, replayed));
-  text.push(...variationLines(replayed, result));
+  if (failure !== null && replayed.variation === undefined) text.push(...compare(failure, result, replayed, isVerbose));
+  text.push(...variationLines(replayed, result, isVerbose));
   const mismatch = mismatchIn(replayed, result);
+  // The first lines already have the explanation of a violation.
+  const isRepeated = !isVerbose && mismatch?.property === violationOf(replay.outcome)?.property;
   if (loaded?.scenario.expect !== undefined && result.verdict.kind !== "unknown")
     text.push(
       mismatch === null
         ? paint.good("  As its file expects.")
-        : paint.bad(`  Not as its file expects: ${printable(mismatch.explanation)}`),
+        : paint.bad(`  Not as its file expects: ${isRepeated ? "it should hold." : printable(mismatch.explanation)}`),
     );
   return text;
 }
@@ -194,27 +242,35 @@ export function finalVerdictLine(replayed: ReplayedRun): string {
   if (replay.outcome.kind === "fault") return `Verdict: ${paint.bad("ERROR")}`;
   const { result } = replay.outcome;
   const { verdict } = result;
-  if (verdict.kind === "unknown") return `Verdict: ${paint.doubtful("UNDECIDED")}`;
+  const run = `this run of ${SUBJECTS[testedBy(suite)]}`;
+  if (verdict.kind === "unknown") return `Verdict: ${paint.doubtful("UNDECIDED")} in ${run}`;
   const fails = isUnexpected(replayed, result);
   if (verdict.kind === "violated") {
-    const excuse = fails ? "" : known.length > 0 ? ", which a known finding explains" : ", as its file expects";
-    return `Verdict: ${paint.bad("VIOLATED")} ${printable(verdict.violation.property)}${excuse}`;
+    const excuse = fails ? "" : known.length > 0 ? ", and a known finding explains it" : ", as its file expects";
+    return `Verdict: ${paint.bad("VIOLATED")} in ${run}${excuse}`;
   }
-  if (fails) return `Verdict: ${paint.bad("VIOLATED")} the expectation of its file`;
+  if (fails) return `Verdict: ${paint.bad("VIOLATED")} the expectation of its file, in ${run}`;
   const exempt = distinctExemptions(result).length;
   const extent = [
-    suite.propertiesOf?.(scenario) !== undefined && " for one component alone",
+    suite.propertiesOf?.(scenario) !== undefined && ", for one component alone",
     ...limitsOf(decideRun(result).unmet).map((limit) => `, ${printable(limit)}`),
     exempt > 0 && `, with liveness exemptions for ${pluralize(exempt, "object")}`,
   ];
-  return `Verdict: ${paint.good("HOLDS")}${extent.filter(Boolean).join("")}`;
+  return `Verdict: ${paint.good("HOLDS")} in ${run}${extent.filter(Boolean).join("")}`;
 }
 
-function variationLines({ variation, variations = 0 }: ReplayedRun, { verdict }: RunResult): string[] {
+function variationLines(
+  { variation, variations = 0 }: ReplayedRun,
+  { verdict }: RunResult,
+  isVerbose: boolean,
+): string[] {
   if (variation !== undefined)
     return [
       "  The saved scenario holds now, but this variation of its timing and order violates the property.",
-      ...(variation.replay === null ? [] : [`  Replay: ${printable(variation.replay)}`]),
+      // The saved file leads to the same variation again, so a terminal does not need the long command.
+      ...(variation.replay === null || (isReadAtTerminal() && !isVerbose)
+        ? []
+        : [`  Replay: ${printable(variation.replay)}`]),
     ];
   if (variations === 0 || verdict.kind !== "holds") return [];
   return [`  The failure did not return in ${pluralize(variations, "variation")} of its timing and order.`];
@@ -235,28 +291,30 @@ function compare(
   failure: Failure,
   { verdict, hash }: RunResult,
   { suite, retold: replay, paint, width }: ReplayedRun,
+  isVerbose: boolean,
 ): string[] {
   const text: string[] = [];
+  const former = printable(propertyNameIn(suite, failure.property));
   const now = verdict.kind === "violated" ? verdict.violation.property : null;
-  if (now === null) text.push(`  When the file was written, ${printable(failure.property)} was violated.`);
-  else if (now !== failure.property)
-    text.push(`  When the file was written, another property was violated: ${printable(failure.property)}`);
+  if (now === null) text.push(`  When the file was written, ${former} was violated.`);
+  else if (now !== failure.property) text.push(`  When the file was written, another property was violated: ${former}`);
   for (const [name, recorded] of Object.entries(failure.binaries ?? {})) {
     const current = suite.binaries?.[name];
     const [was, is] = [recorded, current ?? "none"].map((hash) => printable(hash.slice(0, 12)));
-    if (current !== recorded)
-      text.push(`  The file was written with another binary of ${printable(name)}: ${was}; this is ${is}.`);
+    const hashes = isVerbose ? `: ${was}; this is ${is}` : "";
+    if (current !== recorded) text.push(`  The file was written with another binary of ${printable(name)}${hashes}.`);
   }
   if (hash === failure.traceHash) return [...text, paint.good("  The run is the same as the recorded one.")];
+  const recordedHash = isVerbose ? `, which has the hash ${printable(failure.traceHash)}` : "";
   text.push(
-    paint.doubtful(`  The run differs from the recorded one, which has the hash ${printable(failure.traceHash)}.`),
+    paint.doubtful(`  The run differs from the recorded one${recordedHash}.`),
     ...varyingInputLines(suite, width),
   );
   const { changed } = replay;
-  if (changed !== null) {
+  if (isVerbose && changed !== null) {
     text.push(`  The first difference is event ${formatCount(changed.event)}, which is now:`);
     text.push(truncate(`  ${printable(renderLine(changed))}`, 3 * width));
-  } else if (failure.eventHashes !== "")
+  } else if (isVerbose && failure.eventHashes !== "")
     text.push(`  The first ${formatCount(failure.eventHashes.length / 8)} events are the same.`);
   if (failure.seatrial !== VERSION)
     text.push(`  The file was written by seatrial ${printable(failure.seatrial)}; this is ${VERSION}.`);

@@ -122,12 +122,19 @@ async function resolveSource(
 }
 
 /** Applies the edits of shrinking. */
-function shrunkForm({ name, suite, scenario, failure }: ReplaySource, edits: string): ReplaySource {
+function shrunkForm({ name, shortName, suite, scenario, failure }: ReplaySource, edits: string): ReplaySource {
   if (failure !== null) throw new UsageError(`${name}: a failure file has its shrunk scenario; leave out --edits`);
   const checked = validateScenario(suite, withEdits(scenario, edits));
   if (checked.kind === "flawed")
     throw new UsageError("--edits: their result is invalid, so this is not the scenario of the report", CHANGED_HINT);
-  return { name: `${name}, shrunk`, suite, scenario: checked.value, failure: null, loaded: null };
+  return {
+    name: `${name}, shrunk`,
+    shortName: shortName && `${shortName}, shrunk`,
+    suite,
+    scenario: checked.value,
+    failure: null,
+    loaded: null,
+  };
 }
 
 /** Whether the argument of `replay` is a seed and not a file. */
@@ -159,7 +166,14 @@ function inlineScenario(inline: string, suites: Suites, options: ReplaySourceOpt
     return new SourceDocument("--inline", JSON.stringify(value), value).reject(checked.errors);
   const scenario = checked.value;
   const loaded = { kind: "scenario", file: "inline", suite, scenario } as const;
-  return { name: `${suite.name}, scenario ${scenarioDigest(suite, scenario)}`, suite, scenario, failure: null, loaded };
+  return {
+    name: `${suite.name}, scenario ${scenarioDigest(suite, scenario)}`,
+    shortName: "an inline scenario",
+    suite,
+    scenario,
+    failure: null,
+    loaded,
+  };
 }
 
 async function generatedRun(
@@ -182,7 +196,8 @@ async function generatedRun(
   const bug = options.bug === undefined ? "" : ` with the seeded bug ${options.bug}`;
   const schedule = options.schedule === undefined ? "" : `, schedule ${options.schedule}`;
   const name = `${suite.name}${bug}, seed ${seed}, profile ${plan.profile.name}${schedule}, run ${run}`;
-  return { name, suite, scenario, failure: null, loaded: null, plan, run, ...seeded };
+  const shortName = `run ${run} of seed ${seed}${bug}`;
+  return { name, shortName, suite, scenario, failure: null, loaded: null, plan, run, ...seeded };
 }
 
 /** Plans the campaign that the options name, as `run` or `bugs` does. */

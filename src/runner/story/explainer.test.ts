@@ -228,5 +228,5 @@ test("a line of a compiled model is found in its source", () => {
     "/** A rule. */\nfunction a(x: X) {\n  push(x);\n}\n\nfunction b(x: X) {\n  if (x) push(x!);\n  use(x as Y);\n}";
   const compiled = "function a(x) {\n    push(x);\n}\nfunction b(x) {\n    if (x)\n        push(x);\n    use(x);\n}";
   const find = (name: string, line: number) => sourceLineOf({ name, file: "", line }, compiled, source);
-  expect([find("a", 2), find("b", 6), find("b", 7), find("", 7)]).toEqual([3, 7, 6, null]);
+  expect([find("a", 2), find("b", 6), find("b", 7), find("b", 9), find("", 9)]).toEqual([3, 7, 8, 6, null]);
 });

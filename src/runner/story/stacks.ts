@@ -71,8 +71,8 @@ function inSource(frame: Frame): Frame {
 }
 
 /**
- * Finds the source line of a compiled one without a source map: the same statement in the same function, or else the
- * start of that function. Returns null if there is neither.
+ * Finds the source line of a compiled one without a source map: the same statement or call in the same function, or
+ * else the start of that function. Returns null if there is neither.
  */
 export function sourceLineOf({ name, line }: Frame, compiled: string, source: string): number | null {
   const [from, to] = [compiled, source].map((text) => {
@@ -83,9 +83,14 @@ export function sourceLineOf({ name, line }: Frame, compiled: string, source: st
     };
   });
   const statement = from!.lines[line - 1] ?? "";
-  const matchesOf = ({ lines, start }: { lines: string[]; start: number }) =>
-    lines.flatMap((one, i) => (i >= start && statement !== "" && one.includes(statement) ? [i + 1] : []));
-  return matchesOf(to!)[matchesOf(from!).indexOf(line)] ?? (to!.start < 0 ? null : to!.start + 1);
+  // The compiler joins the lines of a call, and removes types from its arguments.
+  for (const part of [statement, statement.slice(0, statement.indexOf("(") + 1)]) {
+    const matchesOf = ({ lines, start }: { lines: string[]; start: number }) =>
+      lines.flatMap((one, i) => (i >= start && part !== "" && one.includes(part) ? [i + 1] : []));
+    const found = matchesOf(to!)[matchesOf(from!).indexOf(line)];
+    if (found !== undefined) return found;
+  }
+  return to!.start < 0 ? null : to!.start + 1;
 }
 
 function slashed(path: string): string {

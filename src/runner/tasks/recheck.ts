@@ -1,6 +1,6 @@
 /** Decides whether the bug of a saved failure is gone, after the failure's own run has held. */
 
-import { describeChangedInputs } from "../../engine/harness/campaign/changed-inputs.ts";
+import { judgeChangedInputs } from "../../engine/harness/campaign/changed-inputs.ts";
 import { StaleNameFinder } from "../../engine/harness/campaign/stale-names.ts";
 import { runAudited } from "../../engine/harness/run/audit.ts";
 import { type RunResult, SKIPPED_EVENTS } from "../../engine/harness/run/run.ts";
@@ -78,8 +78,8 @@ export function* recheckSteps(
       };
     else remarks.add(`a variation of a saved failure of ${property} violates ${violated} instead`);
   }
-  const changed = describeChangedInputs(suite, scenario, variations);
-  if (changed !== null) return undecided(variations, changed);
+  const changed = judgeChangedInputs(suite, scenario, variations);
+  if (changed !== null) return { variations, failing: null, result: { ...own, verdict: changed } };
   if (2 * undecidedRuns > variations)
     return undecided(variations, `it holds, but ${undecidedRuns} of its ${variations} variations are undecided`);
   const stale = property === null || scenario.expect?.mayMiss === true ? [] : names.finish(scenario);

@@ -243,6 +243,7 @@ const UndecidedRunSchema = Schema.Struct({
   attempt: Attempt,
   reason: Schema.String,
   replay: optional(Schema.String, "The command that replays the run. The first few have it."),
+  remedy: optional(Schema.String, "For an outdated regression test: the command that accepts the changed inputs."),
   isDropped: optional(Schema.Boolean, "Whether this is a saved failure or scenario that could not run at all."),
 });
 

@@ -115,7 +115,7 @@ export function suiteResultOf(
 }
 
 /** A copy of a built-in suite has the user's code if it replaces the processes. */
-function testedBy(suite: AnySuite): NonNullable<SuiteResult["tested"]> {
+export function testedBy(suite: AnySuite): NonNullable<SuiteResult["tested"]> {
   if (realOf(suite) !== undefined) return "real";
   return suite.basedOn !== undefined && suite.notes?.system === suite.system ? "models" : "user";
 }

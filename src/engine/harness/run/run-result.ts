@@ -27,7 +27,12 @@ export interface ExemptObject extends Exemption {
 export type Verdict =
   | { readonly kind: "holds" }
   | { readonly kind: "violated"; readonly violation: Violation }
-  | { readonly kind: "unknown"; readonly reason: string };
+  | {
+      readonly kind: "unknown";
+      readonly reason: string;
+      /** For an outdated regression test: the changed inputs, which `replay --save` accepts. */
+      readonly change?: string;
+    };
 
 /** A fault or an operation of a scenario that did not happen in its run. */
 export interface MissedAction {
