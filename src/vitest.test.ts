@@ -53,7 +53,7 @@ test.each([
     ],
   });
   const trial = { runs: 20, seed: 1, module: "my.test.ts", reports: reports.path };
-  const story = /a simulation that fails[\s\S]*has committed[\s\S]*Replay: npx seatrial replay .* --suites my.test.ts/;
+  const story = /a-simulation-that-fails[\s\S]*has committed[\s\S]*Replay: npx seatrial replay .* --suites my.test.ts/;
   await expect(check(suite, trial)).rejects.toThrow(story);
   const [file] = readdirSync(reports.at("failures"));
   expect(existsSync(reports.at(`failures/${file}`))).toBe(true);

@@ -7,8 +7,8 @@ import { Inspector, mayInspect } from "./inspector.ts";
 import { captureStack, fileOf, framesOf } from "./stacks.ts";
 import { repeatStep } from "./step-code.ts";
 
-/** The number of statements after which the search gives up. */
-const PAUSES_MAX = 3000;
+/** The number of statements after which the search gives up. Each pause takes several milliseconds. */
+const PAUSES_MAX = 800;
 
 export interface ValueOrigin {
   readonly field: string;
