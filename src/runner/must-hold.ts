@@ -6,6 +6,7 @@ import { runAudited } from "../engine/harness/run/audit.ts";
 import { runSeedOf } from "../engine/harness/suite/fast-check.ts";
 import type { Scenario } from "../engine/harness/suite/scenario.ts";
 import type { AnySuite } from "../engine/harness/suite/suite.ts";
+import { REMEDY_LABEL } from "../engine/reporters/format.ts";
 import { NO_COLORS } from "../engine/reporters/text.ts";
 import { runBatch } from "../engine/searches/batch.ts";
 import { searchesOf } from "../engine/searches/strategies.ts";
@@ -37,7 +38,7 @@ export function mustHold(suite: AnySuite, test: TestRun): void {
     const replayed = { name, suite, scenario, retold: replayScenario(suite, { suite: suite.name, scenario }) };
     const shown = { ...replayed, failure: null, loaded: null, known: [], width: 110, paint: NO_COLORS };
     const replay = fileReplayCommand(file, modules);
-    const next = isOutdated ? `If its bug is fixed, accept the change: ${replay} --save` : `Replay: ${replay}`;
+    const next = isOutdated ? `${REMEDY_LABEL}: ${replay} --save` : `Replay: ${replay}`;
     const verdict = violationOf(replayed.retold.outcome) === null ? [] : [finalVerdictLine(shown)];
     throw reportError([...verdictLines(shown), "", next, ...verdict].join("\n"));
   };

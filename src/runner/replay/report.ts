@@ -10,6 +10,7 @@ import { distinctExemptions, type RunResult, type Violation } from "../../engine
 import type { Scenario } from "../../engine/harness/suite/scenario.ts";
 import type { AnySuite } from "../../engine/harness/suite/suite.ts";
 import { decideRun } from "../../engine/harness/verdict/decisions.ts";
+import { SUBJECTS } from "../../engine/harness/verdict/statement.ts";
 import { formatCount, pluralize } from "../../engine/narration/numbers.ts";
 import { propertyNameIn } from "../../engine/narration/property-names.ts";
 import { citedSourceOf } from "../../engine/narration/sources.ts";
@@ -66,8 +67,6 @@ export interface ReplayedRun extends ReplaySource {
   readonly width: number;
   readonly paint: Colors;
 }
-
-const SUBJECTS = { user: "your code", models: "the built-in models", real: "the real components" } as const;
 
 /** The maximum number of properties that a pass names, and that of the lines of an explanation, without `--verbose`. */
 const PROPERTIES_MAX = 8;

@@ -21,7 +21,7 @@ import { isVerification } from "./verification.ts";
 
 type Campaign = Pick<CampaignResult, "suites" | "shard" | "search" | "component" | "verdict">;
 
-const SUBJECTS = { models: "the built-in models", real: "the real components", user: "your code" } as const;
+export const SUBJECTS = { models: "the built-in models", real: "the real components", user: "your code" } as const;
 
 /** The plain words for the parts that results name by the terms of the engine. */
 const PARTS: Readonly<Record<string, string>> = {

@@ -8,7 +8,7 @@ import { pluralize } from "../../narration/numbers.ts";
 import { withPropertyNames } from "../../narration/property-names.ts";
 import { printable, truncate } from "../../narration/text.ts";
 import { sampleOf } from "../clients.ts";
-import { groupUndecided } from "../format.ts";
+import { groupUndecided, REMEDY_LABEL } from "../format.ts";
 import { type Layout, type NextStep, stepLine } from "./layout.ts";
 
 type Errors = CampaignResult["faults"];
@@ -25,9 +25,9 @@ const OUTPUT_MAX = { lines: 20, length: 400 };
  * @param next the report's next step, whose command these sections do not repeat
  */
 export function problemSections(result: CampaignResult, layout: Layout, next: NextStep | null): string[] {
-  const replayLines = (command: string | null | undefined) => {
+  const commandLines = (command: string | null | undefined, label = "Replay") => {
     const shown = layout.pasteable(command);
-    return shown === null || shown === next?.command ? [] : [stepLine({ label: "Replay", command: shown }, "    ")];
+    return shown === null || shown === next?.command ? [] : [stepLine({ label, command: shown }, "    ")];
   };
   // The section about errors counts them itself.
   const problems = problemsOf(result).filter(({ kind }) => kind !== "errors");
@@ -37,18 +37,18 @@ export function problemSections(result: CampaignResult, layout: Layout, next: Ne
     const isLastOfRemedy = problems[i + 1]?.remedy !== remedy;
     return [
       layout.item(layout.paint.doubtful("?"), prefix + withPropertyNames(result.suites, message)),
-      ...undecidedLines(undecidedRunsOf(problem, result), result, layout, replayLines),
+      ...undecidedLines(undecidedRunsOf(problem, result), result, layout, commandLines),
       ...(remedy !== undefined && isLastOfRemedy ? [layout.paragraph(remedy, "    ")] : []),
     ];
   });
   return [
     ...result.suites.map((suite) => sampleLines(suite, layout).join("\n")),
-    ...errorSections(result, layout, replayLines),
+    ...errorSections(result, layout, commandLines),
     lines.join("\n"),
   ];
 }
 
-type ReplayLines = (command: string | null | undefined) => string[];
+type CommandLines = (command: string | null | undefined, label?: string) => string[];
 
 function undecidedRunsOf({ kind, suite }: Problem, { suites }: CampaignResult): SuiteResult["unknown"] {
   if (kind !== "undecided-runs" && kind !== "dropped-files") return [];
@@ -60,12 +60,17 @@ function undecidedLines(
   runs: SuiteResult["unknown"],
   result: CampaignResult,
   layout: Layout,
-  replayLines: ReplayLines,
+  commandLines: CommandLines,
 ) {
-  return layout.list(groupUndecided(runs, layout.verbose), EXAMPLES_MAX, "reason", ({ where, reason, replay }) => [
-    layout.paragraph(`In ${where}: ${withPropertyNames(result.suites, reason)}.`, "    "),
-    ...replayLines(replay),
-  ]);
+  return layout.list(
+    groupUndecided(runs, layout.verbose),
+    EXAMPLES_MAX,
+    "reason",
+    ({ where, reason, replay, remedy }) => [
+      layout.paragraph(`In ${where}: ${withPropertyNames(result.suites, reason)}.`, "    "),
+      ...(remedy === undefined ? commandLines(replay) : commandLines(remedy, REMEDY_LABEL)),
+    ],
+  );
 }
 
 function sampleLines(suite: SuiteResult, layout: Layout): string[] {
@@ -79,14 +84,14 @@ function outputLines(lines: readonly string[], layout: Layout): string[] {
   return layout.list(lines, OUTPUT_MAX.lines, "line", (line) => [`    ${truncate(printable(line), lengthMax)}`]);
 }
 
-function errorSections({ faults, suites }: CampaignResult, layout: Layout, replayLines: ReplayLines): string[] {
+function errorSections({ faults, suites }: CampaignResult, layout: Layout, commandLines: CommandLines): string[] {
   const count = (errors: Errors) => countErrors(suites[0] ?? {}, errors.length);
   const section = (errors: Errors, most: number, heading: string) => {
     if (errors.length === 0) return "";
     const lines = errors.slice(0, most).flatMap(({ suite, run, attempt, seed, message, replay }) => {
       const seedText = layout.verbose && run !== null ? `, scenario seed ${seed}` : "";
       const where = isVerification({ suites }) ? "" : `, ${describeRun({ run, attempt }, layout.verbose)}${seedText}`;
-      return [...outputLines(`${suite}${where}: ${message}`.split("\n"), layout), ...replayLines(replay)];
+      return [...outputLines(`${suite}${where}: ${message}`.split("\n"), layout), ...commandLines(replay)];
     });
     return [layout.item(layout.paint.doubtful("?"), heading), ...lines].join("\n");
   };
