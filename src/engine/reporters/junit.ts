@@ -186,9 +186,10 @@ function violationCase(violations: SuiteResult["violations"], suite: SuiteResult
 function undecidedCases({ unknown }: SuiteResult): Case[] {
   if (unknown.length === 0) return [];
   const details = unknown
-    .flatMap(({ run, reason, replay }) => [
+    .flatMap(({ run, reason, replay, remedy }) => [
       `${run === null ? "file of the corpus" : `run ${run}`}: ${reason}`,
       ...(replay === undefined ? [] : [`replay: ${replay}`]),
+      ...(remedy === undefined ? [] : [`${REMEDY_LABEL}: ${remedy}`]),
     ])
     .join("\n");
   const element = `      <error message="${unknown.length} undecided" type="undecided">${escapeXml(details)}</error>`;

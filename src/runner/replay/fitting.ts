@@ -32,16 +32,21 @@ export function fitClauses(all: readonly Clause[], room: number): string {
   for (const rank of [...limits.keys()].sort((a, b) => b - a))
     while (limits.get(rank)! > CLAUSE_MIN && lengthOf((one) => limits.get(one.rank)!) > room)
       limits.set(rank, limits.get(rank)! - 1);
-  const texts = kept.map(({ text, rank }) => shorten(text, limits.get(rank)!));
+  const texts = kept.map(({ text, rank }) => shorten(text, limits.get(rank)!, all.length === 1 || rank === 0));
   return truncate([...texts, ...(kept.length < all.length ? ["…"] : [])].join("; "), room);
 }
 
-/** Removes the middle of a text. A change from an old to a new value keeps the place where the two differ. */
-function shorten(text: string, length: number): string {
+/**
+ * Cuts a text. A change from an old to a new value keeps the place where the two differ.
+ *
+ * @param keepsEnd whether to remove the middle. A short clause is easier to read if only its end is missing
+ */
+function shorten(text: string, length: number, keepsEnd: boolean): string {
   if (text.length <= length) return text;
   const [, name, old, now] = /^(\S+ )(["[{].*) → (["[{].*)$/.exec(text) ?? [];
   const each = Math.floor((length - (name?.length ?? length) - " → ".length) / 2);
-  if (old === undefined || now === undefined || each < CONTEXT) return truncateMiddle(text, length);
+  if (old === undefined || now === undefined || each < CONTEXT)
+    return (keepsEnd && length >= 2 * CLAUSE_MIN ? truncateMiddle : truncate)(text, length);
   let same = 0;
   while (same < old.length && old[same] === now[same]) same++;
   const from = same < each - 2 ? 0 : same - Math.min(CONTEXT, Math.floor(each / 3));

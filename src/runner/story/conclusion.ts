@@ -61,6 +61,8 @@ export function concludeWaiting(waiter: Waiter, work: WorkLog, places: Places): 
 export function concludeLines(story: readonly StoryLine[], isProgram: boolean): Conclusion | undefined {
   const lines = story.filter(({ source }) => source !== undefined);
   const decisive = lines.filter(({ isDecisive }) => isDecisive);
+  const earlier = decisive.length === 0 && !isProgram ? concludeRestart(story) : undefined;
+  if (earlier !== undefined) return earlier;
   const line =
     decisive.findLast(({ read }) => read) ?? decisive.at(-1) ?? lines.findLast(({ read }) => read) ?? lines.at(-1);
   if (line === undefined) return undefined;
@@ -73,6 +75,18 @@ export function concludeLines(story: readonly StoryLine[], isProgram: boolean): 
       ? `The last change of ${field} in ${line.who} ${isProgram ? "is in a step that ends at" : verb}`
       : `The last event with a known source ${verb}`;
   return { text, frame: line.source! };
+}
+
+/** A restart changes a field without any line of the user's code, so this names the field's last assignment. */
+function concludeRestart(story: readonly StoryLine[]): Conclusion | undefined {
+  const lost = story.findLast(({ isDecisive, read }) => isDecisive && read);
+  const field = lost?.read?.[0];
+  const frame = story.findLast(({ who, read, source }) => who === lost?.who && read?.[0] === field && source)?.source;
+  if (!field || frame === undefined) return undefined;
+  return {
+    text: `The decisive step changes ${truncate(field, 40)} in ${lost.who}, whose earlier value was assigned at`,
+    frame,
+  };
 }
 
 /** Returns the changed fields of a line that the property reads, or undefined if there are none. */

@@ -246,6 +246,8 @@ export class Explainer {
    */
   #withCode(lines: readonly TracedLine[], reads: readonly FieldRead[]): readonly StoryLine[] {
     const shown = new Set<string>();
+    const decisive = lines.flatMap(({ isDecisive, changed = [] }) => (isDecisive ? changed : []));
+    const rankOf = (path: string) => Number(!decisive.includes(path));
     return lines.map((line, i) => {
       const { step, who, whom, role, origin } = line;
       const siblings = lines.filter((other) => other.step === step && other !== line);
@@ -258,7 +260,8 @@ export class Explainer {
       const isIdle = siblings.length === 0 && step?.effects.length === 0;
       const isNew = !shown.has(place) || line.changed !== undefined || isIdle || step === lines.at(-1)!.step;
       shown.add(place);
-      const read = readChangesOf(line, reads);
+      // The source of a line is that of its first field, so the fields that the decisive step changes come first.
+      const read = readChangesOf(line, reads)?.sort((a, b) => rankOf(a) - rankOf(b));
       const marked = { ...line, ...(continues && { continues }), ...(read && { read }) };
       // A program changes its state somewhere in the code that the same step runs.
       const ofProgram = step && siblings.findLast(({ source }) => source)?.source;
