@@ -5,6 +5,7 @@ import { extentOf } from "../harness/verdict/extent.ts";
 import { type Problem, problemsOf } from "../harness/verdict/verdict.ts";
 import { describeViolatedBounds, statesOf, whyUnverified } from "../harness/verdict/verification.ts";
 import { describeClients, sampleOf } from "./clients.ts";
+import { REMEDY_LABEL } from "./format.ts";
 import { describeFinding } from "./known-findings.ts";
 
 /**
