@@ -10,7 +10,9 @@ export function limitedToSearch(suite: AnySuite, plan: CampaignPlan, search: str
   if (name === undefined) return plan;
   const option = search === undefined ? "--component" : `--search ${search}`;
   if (name !== (search ?? name)) throw new UsageError(`${option}: --component belongs to the search ${name}`);
-  const rows = searchesOf(suite, plan).map(({ row }) => row);
+  // A short campaign has some searches only if it is asked for them.
+  const limited = { ...plan, searches: [name] };
+  const rows = searchesOf(suite, limited).map(({ row }) => row);
   const row = rows.find((one) => one.name === name);
   if (row === undefined)
     throw new UsageError(
@@ -19,5 +21,5 @@ export function limitedToSearch(suite: AnySuite, plan: CampaignPlan, search: str
   if (row.omitted !== undefined) throw new UsageError(`${option}: there are no ${row.noun}s, because ${row.omitted}`);
   if (!row.isMain && plan.focus !== undefined)
     throw new UsageError(`${option}: --schedule has no effect on ${row.noun}s; leave it out`);
-  return { ...plan, searches: [name] };
+  return limited;
 }
