@@ -2,6 +2,7 @@
 import { type Outcome, quote } from "../engine/harness/campaign/comparison.ts";
 import { variationsMax, varyScenario } from "../engine/harness/shrinking/variations.ts";
 import type { Scenario } from "../engine/harness/suite/scenario.ts";
+import type { AnySuite } from "../engine/harness/suite/suite.ts";
 import { pluralize } from "../engine/narration/numbers.ts";
 import { timeLimit } from "./abort.ts";
 import { outcomeOf } from "./base/probes.ts";
@@ -55,7 +56,7 @@ export async function judgeCommit(file: string, options: BisectOptions, session:
       );
     };
     const variations = options.variations ?? (failure === null ? FILE_VARIATIONS : variationsMax(failure.events));
-    return await judgeRuns(source.scenario, property, variations, run, session);
+    return await judgeRuns(source, property, variations, run, session);
   } catch (error) {
     return { kind: "skip", reason: `the scenario cannot run here: ${quote((error as Error).message)}` };
   } finally {
@@ -64,7 +65,7 @@ export async function judgeCommit(file: string, options: BisectOptions, session:
 }
 
 async function judgeRuns(
-  scenario: Scenario,
+  { suite, scenario }: { readonly suite: AnySuite; readonly scenario: Scenario },
   property: string,
   variations: number,
   run: (scenario: Scenario) => Promise<Outcome>,
@@ -74,7 +75,7 @@ async function judgeRuns(
   let doubt = "";
   progress.begin(property);
   for (let made = 0; made <= variations && !signal.aborted; made++) {
-    const outcome = await run(made === 0 ? scenario : varyScenario(scenario, made - 1));
+    const outcome = await run(made === 0 ? scenario : varyScenario(suite, scenario, made - 1));
     const which = made === 0 ? "the scenario" : `variation ${made} of the scenario`;
     if (outcome.kind === "violated" && outcome.property === property)
       return { kind: "bad", reason: `${which} violates ${property}: ${quote(outcome.explanation)}` };

@@ -1,3 +1,4 @@
+import * as Schema from "effect/Schema";
 import { expect, test } from "vitest";
 import { LEVEL, type Level } from "../harness/campaign/change-effect.ts";
 import { fc } from "../harness/suite/fast-check.ts";
@@ -51,7 +52,7 @@ test("the first variation of a run ends at its differing step, apart from the op
     const job = {
       ...JOB,
       plan: { change: { variations: 4 } },
-      suite: { shrinkLimits, contradiction: () => null },
+      suite: { shrinkLimits, schema: Schema.Unknown, contradiction: () => null },
       mainResult: { verdict: { kind: "holds" }, effect: { scenario, step } },
     };
     return [...directedRuns.attempts(job as unknown as Job)].map((attempt) => attempt.scenario as Scenario);

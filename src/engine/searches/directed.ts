@@ -8,6 +8,7 @@ import { DIRECTED_SEARCHES } from "../harness/campaign/search-rows.ts";
 import { varyScenario } from "../harness/shrinking/variations.ts";
 import { runSeedOf } from "../harness/suite/fast-check.ts";
 import type { Scenario } from "../harness/suite/scenario.ts";
+import { findContradiction } from "../harness/suite/script-errors.ts";
 import type { AnySuite } from "../harness/suite/suite.ts";
 import { randomBits, streamKey } from "../simulator/random.ts";
 import { componentRuns, sampleComponentRuns } from "./component-runs.ts";
@@ -86,7 +87,7 @@ export const directedRuns: Strategy = {
     const first = Math.ceil(run * variations);
     for (let number = first; number < Math.ceil((run + 1) * variations) && job.goesOn(); number++) {
       const scenario = variationOf(suite, effect, variations < 1 ? number : number - first);
-      if (job.generate(() => suite.contradiction(scenario)) === null) yield directedAttempt(job, scenario);
+      if (job.generate(() => findContradiction(suite, scenario)) === null) yield directedAttempt(job, scenario);
     }
   },
 };
@@ -96,9 +97,10 @@ export const directedRuns: Strategy = {
  * faults and operations, which may repair what that step has done. The first one leaves out all. Like shrinking, they
  * add nothing that the generator might have avoided.
  */
-function variationOf({ shrinkLimits }: AnySuite, { scenario, step }: RunEffect, number: number): Scenario {
+function variationOf(suite: AnySuite, { scenario, step }: RunEffect, number: number): Scenario {
   if (number % 3 === 2 || scenario.schedule.kind === "script" || step!.atMs >= scenario.phases.chaosMs)
-    return varyScenario(scenario, number);
+    return varyScenario(suite, scenario, number);
+  const { shrinkLimits } = suite;
   const key = streamKey(scenario.seed, "directed");
   const isKept = (salt: number) => (action: { readonly atMs: number }, i: number) =>
     action.atMs <= step!.atMs || (number > 0 && randomBits(key, number, 2 * i + salt) < 0);

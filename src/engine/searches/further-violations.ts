@@ -82,7 +82,7 @@ function isolate(
 }
 
 /** Returns variants without the likely causes of a violation: the last operation or fault before it, or all of them. */
-function variantsBefore(suite: AnySuite, scenario: Scenario, { atUs, originUs = 0 }: Violation): Scenario[] {
+export function variantsBefore(suite: AnySuite, scenario: Scenario, { atUs, originUs = 0 }: Violation): Scenario[] {
   const { workload, faults } = scenario;
   const isEarlier = ({ atMs }: { readonly atMs: number }) => originUs + atMs * 1000 <= atUs;
   const operations = workload.filter((one) => isEarlier(one) && suite.shrinkLimits?.isInEveryRun?.(one) !== true);

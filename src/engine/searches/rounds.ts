@@ -174,7 +174,9 @@ export function runPath(
       const workload = again.workload as Operation[];
       const recorder = new ScriptRecorder(again);
       runScenario(suite, withScript(base, script, workload), { director: recorder });
-      return withScript(base, { ...script, events: recorder.events }, workload);
+      // A suite may number its operations by their times, but those must not lie after the script's empty fault phase.
+      const performed = workload.map((operation) => ({ ...operation, atMs: 0 }));
+      return withScript(base, { ...script, events: recorder.events }, performed);
     },
   };
 }

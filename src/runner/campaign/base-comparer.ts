@@ -92,6 +92,7 @@ export class BaseComparer {
     if (obstacle !== null) return obstacle;
     const started = performance.now();
     const versions = {
+      suite: this.#suite,
       runAtBase: async (scenario: Scenario): Promise<Outcome> =>
         (scenario === found.scenario ? holdsAtOnce : await this.#holdsInWorker(scenario, property))
           ? { kind: "holds" }
@@ -204,7 +205,7 @@ export class BaseComparer {
     const bare = bareOf(scenario);
     const runAtBase = this.#baseRunnerFor(scenario, child);
     // An old bug may need no fault either, but it would show with the change too, or not with every seed.
-    for (const one of [bare, varyScenario(bare, 0), varyScenario(bare, 1)])
+    for (const one of [bare, varyScenario(this.#suite, bare, 0), varyScenario(this.#suite, bare, 1)])
       if ((await runAtBase(one)).kind !== "violated" || (await this.#runWithChange(one)).kind === "violated") return;
     throw new Error("it fails even without faults and operations, and may lack a file that is not in Git");
   }

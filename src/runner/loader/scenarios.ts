@@ -5,7 +5,7 @@ import { decodeVariant, sourceOptionOf } from "../../engine/harness/edits/varian
 import { FAILURE_FORMAT, type Failure, FailureSchema } from "../../engine/harness/results/failure.ts";
 import type { Scenario } from "../../engine/harness/suite/scenario.ts";
 import { failedValidation, type Validated, type ValidationError, validate } from "../../engine/harness/suite/schema.ts";
-import { findLateAction, findScriptError } from "../../engine/harness/suite/script-errors.ts";
+import { findContradiction } from "../../engine/harness/suite/script-errors.ts";
 import type { AnySuite } from "../../engine/harness/suite/suite.ts";
 import { didYouMean } from "../../engine/narration/nearest.ts";
 import { displayPath } from "../../os/files.ts";
@@ -157,11 +157,7 @@ export function validateScenario(suite: AnySuite, value: unknown): Validated<Sce
   if (checked.kind === "flawed") return checked;
   const scenario = checked.value as Scenario;
   const contradiction =
-    suite.contradiction(scenario) ??
-    findScriptError(suite, scenario) ??
-    findLateAction(scenario) ??
-    unknownExpectation(suite, scenario) ??
-    contradictoryExpectation(scenario);
+    findContradiction(suite, scenario) ?? unknownExpectation(suite, scenario) ?? contradictoryExpectation(scenario);
   return contradiction === null ? { kind: "fits", value: scenario } : failedValidation([contradiction]);
 }
 

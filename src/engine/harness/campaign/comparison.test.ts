@@ -23,6 +23,7 @@ const withBug =
 
 function compare(base: Code, change: Code, scenario = TIMED, goesOn = () => true) {
   const versions = {
+    suite: COUNTER,
     runAtBase: async (one: Scenario) => base(one),
     runWithChange: async (one: Scenario) => change(one),
   };
@@ -121,6 +122,7 @@ describe("a violation that the base explains in other words", () => {
   ])("if %s", async (_, atBase, isPreexisting) => {
     const found = { scenario: TIMED, violation: { ...VIOLATION, code: "two" }, hash: "found", events: 100 };
     const versions = {
+      suite: COUNTER,
       runAtBase: async () => ({ ...OLD, ...atBase }) as Outcome,
       runWithChange: async () => ({ ...FAILS, code: "two", hash: "changed" }),
       goesOn: () => true,
@@ -152,8 +154,27 @@ describe("a violation that the base explains in other words", () => {
   });
 });
 
+test("a variation that the base refuses counts for neither version", async () => {
+  const refusing =
+    (code: Code): Code =>
+    (scenario) =>
+      scenario.phases.chaosMs === TIMED.phases.chaosMs ? code(scenario) : { kind: "unfit", reason: "phases.chaosMs" };
+  expect(
+    await compare(
+      refusing(() => FAILS),
+      () => FAILS,
+    ),
+  ).toMatchObject({ isPreexisting: true });
+  expect(
+    await compare(
+      refusing(() => HOLDS),
+      () => FAILS,
+    ),
+  ).toMatchObject({ isPreexisting: false });
+});
+
 test("variations have other seeds and times, and keep all actions within the fault phase", () => {
-  const varied = Array.from({ length: 20 }, (_, number) => varyScenario(TIMED, number));
+  const varied = Array.from({ length: 20 }, (_, number) => varyScenario(COUNTER, TIMED, number));
   expect(new Set(varied.map(({ seed }) => seed)).size).toBe(20);
   expect(new Set(varied.map(({ workload }) => workload.at(-1)!.atMs)).size).toBe(11);
   for (const { faults, workload, phases } of varied)

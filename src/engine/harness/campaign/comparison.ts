@@ -5,6 +5,7 @@ import { isSameViolation } from "../run/cause.ts";
 import type { Violation } from "../run/run.ts";
 import { variationsMax, varyScenario } from "../shrinking/variations.ts";
 import type { Scenario } from "../suite/scenario.ts";
+import type { AnySuite } from "../suite/suite.ts";
 import type { FoundViolation } from "./campaign.ts";
 
 type Identity = Pick<Violation, "property" | "code" | "explanation">;
@@ -25,6 +26,8 @@ export type ComparedRun = Omit<FoundViolation, "run">;
 
 /** The two versions of the code. */
 export interface Versions {
+  /** The suite with the change. */
+  readonly suite: AnySuite;
   runAtBase(scenario: Scenario): Promise<Outcome>;
   runWithChange(scenario: Scenario): Promise<Outcome>;
   /** Called before each variation, with the number of finished ones. Returns false when the time is up. */
@@ -86,10 +89,13 @@ export async function compareWithBase(found: ComparedRun, versions: Versions, is
     const figures = `In ${pluralize(made, "variation")} of its timing, this failure occurs ${pluralize(both + baseOnly, "time")} at the base and ${pluralize(both + changeOnly, "time")} with the change.`;
     return { isPreexisting, reason: `${opening()}. ${figures}${note}` };
   };
-  while (made < variationsMax(events)) {
+  for (let number = 0; number < variationsMax(events); number++) {
     if (!versions.goesOn(made)) return conclude(false, " The time was up before the counts were clear.");
-    const varied = varyScenario(scenario, made++);
+    const varied = varyScenario(versions.suite, scenario, number);
     const [atBase, withChange] = await Promise.all([versions.runAtBase(varied), versions.runWithChange(varied)]);
+    // The base may have stricter limits. A variation that it refuses has not run there, and so says nothing.
+    if (atBase.kind === "unfit") continue;
+    made++;
     // A known finding ends a run before it can show anything else.
     if (atBase.kind === "known") continue;
     const pair = { atBase, withChange, count: 1 };

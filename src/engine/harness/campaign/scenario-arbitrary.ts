@@ -3,6 +3,7 @@ import { truncate } from "../../narration/text.ts";
 import * as steps from "../shrinking/shrink-steps.ts";
 import { fc } from "../suite/fast-check.ts";
 import type { Scenario } from "../suite/scenario.ts";
+import { findContradiction } from "../suite/script-errors.ts";
 import { scenarioRedactor } from "../suite/secrets.ts";
 import type { RemovableParts } from "../suite/shrink-hooks.ts";
 import type { AnySuite, Profile } from "../suite/suite.ts";
@@ -68,7 +69,7 @@ export class ScenarioArbitrary extends fc.Arbitrary<Scenario> {
       const step = (position.step + i) % all.length;
       for (const simpler of all[step]!()) {
         const json = JSON.stringify(simpler);
-        if (seen.has(json) || this.#suite.contradiction(simpler) !== null) continue;
+        if (seen.has(json) || findContradiction(this.#suite, simpler) !== null) continue;
         seen.add(json);
         const candidate = this.#printable(simpler);
         parents.set(candidate, scenario);

@@ -7,6 +7,7 @@ import { ScriptRecorder } from "../../simulator/script/recorder.ts";
 import type { ScriptEvent } from "../../simulator/script/schema.ts";
 import { type RunResult, runScenario } from "../run/run.ts";
 import type { Scenario } from "../suite/scenario.ts";
+import { findContradiction } from "../suite/script-errors.ts";
 import type { AnySuite } from "../suite/suite.ts";
 import { isScripted, linesOf, type ScriptedScenario, withLines } from "./shrink-script.ts";
 import { varyScenario } from "./variations.ts";
@@ -39,7 +40,7 @@ export function runNearby(
   const key = streamKey(saved.seed, "nearby");
   let draws = 0;
   const draw: Draw = (count) => randomInt(key, number, draws++, 0, count - 1);
-  const varied = varyScenario(saved, number);
+  const varied = varyScenario(suite, saved, number);
   if (isScripted(varied)) return runScript(suite, varied, draw);
   const reseeded = { ...saved, seed: varied.seed, schedule: varied.schedule };
   const stretched = withUsualChaos(suite, saved, varied);
@@ -49,7 +50,7 @@ export function runNearby(
     return isMissed || draw(2) === 0 ? moveFault(fault, isMissed, timed.phases.chaosMs, draw) : fault;
   });
   const moved = { ...timed, faults };
-  const scenario = suite.contradiction(moved) === null ? moved : reseeded;
+  const scenario = findContradiction(suite, moved) === null ? moved : reseeded;
   return { scenario, result: runScenario(suite, scenario) };
 }
 

@@ -2,6 +2,7 @@ import { type Symptom, symptomOf } from "../run/cause.ts";
 import type { RunResult, Violation } from "../run/run.ts";
 import { DEFAULT_SETTLE } from "../suite/run-hooks.ts";
 import type { Operation, Scenario } from "../suite/scenario.ts";
+import { findContradiction } from "../suite/script-errors.ts";
 import type { RemovableParts } from "../suite/shrink-hooks.ts";
 import type { AnySuite } from "../suite/suite.ts";
 import type { ShrinkBudget } from "./shrink.ts";
@@ -266,7 +267,7 @@ export class Shrinker {
       const edit = isMinor ? steps.editKeyOf(best, scenario) : "";
       if (isMinor && (edit === "" || seen.has(edit) || this.#rejectedEdits.has(edit))) return null;
       const text = JSON.stringify(scenario);
-      if (seen.has(text) || this.#tried.has(text) || this.#suite.contradiction(scenario) !== null) return null;
+      if (seen.has(text) || this.#tried.has(text) || findContradiction(this.#suite, scenario) !== null) return null;
       seen.add(text).add(edit);
       const trial = { ...this.#trialOf(scenario), ...this.#deadline() };
       sources.set(trial, { candidate, scenario, text, edit });

@@ -1,7 +1,10 @@
 /** Variations of a scenario: the same faults and operations in the same order, with other timing. */
-import { randomBits, randomUniform, streamKey } from "../../simulator/random.ts";
+import { randomBits, randomUniform, type StreamKey, streamKey } from "../../simulator/random.ts";
 import type { ScriptEvent } from "../../simulator/script/schema.ts";
 import type { Scenario } from "../suite/scenario.ts";
+import { validate } from "../suite/schema.ts";
+import { findContradiction } from "../suite/script-errors.ts";
+import type { AnySuite } from "../suite/suite.ts";
 
 /** The budget of all variations of a scenario in events, and the limits of their number. */
 const VARIATIONS = { events: 2_000_000, min: 16, max: 512 };
@@ -19,12 +22,28 @@ export function variationsMax(events: number): number {
  * Every second one also stretches the times of the faults and operations. A script fixes the order of events whatever
  * the seed is, so all its variations stretch its waits, and every third one keeps the seed.
  *
+ * A suite may refuse the stretched times, as a component run does if it gets too short. Such a variation keeps the times
+ * of the scenario, so every variation of a valid scenario is valid.
+ *
  * @param number the number of the variation, from 0
  */
-export function varyScenario(scenario: Scenario, number: number): Scenario {
+export function varyScenario(suite: AnySuite, scenario: Scenario, number: number): Scenario {
   const key = streamKey(scenario.seed, "variations");
+  const { schedule } = scenario;
+  const reseeded: Scenario = {
+    ...scenario,
+    seed: randomBits(key, number, 0) >>> 0,
+    // Recorded choices fit only the run that they were recorded in.
+    schedule: schedule.kind === "replay" ? { kind: "random", windowMs: schedule.windowMs } : schedule,
+  };
+  const keepsSeed = schedule.kind === "script" && number % 3 === 0;
+  const stretched = stretchTimes(keepsSeed ? scenario : reseeded, key, number);
+  const isValid = validate(suite.schema, stretched).kind === "fits" && findContradiction(suite, stretched) === null;
+  return isValid ? stretched : reseeded;
+}
+
+function stretchTimes(scenario: Scenario, key: StreamKey, number: number): Scenario {
   const { schedule, faults, workload, phases } = scenario;
-  const seed = randomBits(key, number, 0) >>> 0;
   const drawFactor = (max: number, salt: number) => {
     const factor = 1 + (max - 1) * randomUniform(key, number, salt);
     return randomBits(key, number, salt + 1) < 0 ? 1 / factor : factor;
@@ -37,8 +56,7 @@ export function varyScenario(scenario: Scenario, number: number): Scenario {
       event.kind === "wait"
         ? { ...event, ms: scaleMs(event.ms, drawFactor(max, number % 2 === 0 ? 1 : 2 * i + 3)) }
         : event;
-    const events = schedule.events.map(stretch);
-    return { ...scenario, seed: number % 3 === 0 ? scenario.seed : seed, schedule: { ...schedule, events } };
+    return { ...scenario, schedule: { ...schedule, events: schedule.events.map(stretch) } };
   }
   const factor = number % 2 === 0 ? 1 : drawFactor(STRETCH_MAX.timed, 1);
   const stretch = <T extends { readonly atMs: number }>(action: T) => ({
@@ -47,9 +65,6 @@ export function varyScenario(scenario: Scenario, number: number): Scenario {
   });
   return {
     ...scenario,
-    seed,
-    // Recorded choices fit only the run that they were recorded in.
-    schedule: schedule.kind === "replay" ? { kind: "random", windowMs: schedule.windowMs } : schedule,
     faults: faults.map(stretch),
     workload: workload.map(stretch),
     phases: { ...phases, chaosMs: scaleMs(phases.chaosMs, factor) },

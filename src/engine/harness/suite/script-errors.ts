@@ -1,8 +1,16 @@
-/** Mistakes in the script or the timing of a scenario that its schema cannot see. */
+/** Mistakes in a scenario that its schema cannot see, such as those in its script or its timing. */
 import { allowedBy, type Disturbance, kindsAllowing, type ScriptEvent } from "../../simulator/script/schema.ts";
 import type { Scenario } from "./scenario.ts";
 import { expectedOneOf, type ValidationError } from "./schema.ts";
 import type { AnySuite } from "./suite.ts";
+
+/**
+ * Returns the first contradiction between the fields of a scenario, or null. Code that derives one scenario from another
+ * must pass this check, because a file with that scenario would otherwise be refused.
+ */
+export function findContradiction(suite: AnySuite, scenario: Scenario): ValidationError | null {
+  return suite.contradiction(scenario) ?? findScriptError(suite, scenario) ?? findLateAction(scenario);
+}
 
 /** Returns the first mistake in the script of a scenario, or null if it has no mistake or no script. */
 export function findScriptError(suite: AnySuite, scenario: Scenario): ValidationError | null {
@@ -61,12 +69,14 @@ function* disturbancesOf(event: ScriptEvent): Iterable<readonly [field: string, 
 
 /**
  * Returns a validation error if an operation or fault begins after the end of the fault phase, so that it would never
- * happen.
+ * happen. The time of an operation that a script performs has no meaning.
  */
-export function findLateAction({ workload, faults, phases: { chaosMs } }: Scenario): ValidationError | null {
+export function findLateAction({ schedule, workload, faults, phases: { chaosMs } }: Scenario): ValidationError | null {
+  const events = schedule.kind === "script" ? schedule.events : [];
+  const isPerformed = (index: number) => events.some((event) => event.kind === "operation" && event.index === index);
   for (const [list, actions] of Object.entries({ workload, faults }))
     for (const [i, { atMs }] of actions.entries())
-      if (atMs > chaosMs)
+      if (atMs > chaosMs && !(list === "workload" && isPerformed(i)))
         return {
           path: [list, i, "atMs"],
           message: `expected at most ${chaosMs} (phases.chaosMs): operations and faults must begin before the chaos ends`,

@@ -3,7 +3,7 @@ import { useEffect, useLayoutEffect, useMemo, useState } from "preact/hooks";
 import type { Micros } from "../../../../models/kernel/index.ts";
 import type { Scenario } from "../../../engine/harness/suite/scenario.ts";
 import { renderPath, validate } from "../../../engine/harness/suite/schema.ts";
-import { findScriptError } from "../../../engine/harness/suite/script-errors.ts";
+import { findContradiction } from "../../../engine/harness/suite/script-errors.ts";
 import type { AnySuite } from "../../../engine/harness/suite/suite.ts";
 import type { Probes } from "../code/calls.ts";
 import { CodeFinder } from "../code/rules.ts";
@@ -300,8 +300,7 @@ function viewStateOf(fragment: string, recording: Recording) {
 /** The validation errors of an edited scenario; null if it is valid. */
 function validationErrorsOf(suite: AnySuite, scenario: Scenario): string | null {
   const checked = validate(suite.schema, scenario);
-  const errors =
-    checked.kind === "flawed" ? checked.errors : [suite.contradiction(scenario) ?? findScriptError(suite, scenario)];
+  const errors = checked.kind === "flawed" ? checked.errors : [findContradiction(suite, scenario)];
   const lines = errors.flatMap((error) => (error === null ? [] : [`${renderPath(error.path)}: ${error.message}`]));
   return lines.length === 0 ? null : lines.join("\n");
 }
