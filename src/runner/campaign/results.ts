@@ -21,6 +21,7 @@ export function mergeResults(
 ): CampaignResult {
   const seen = new Map<number, string>();
   const expected = new Map<string, { readonly file: string; readonly value: string }>();
+  const systems = new Map<string, { readonly file: string; readonly fingerprint: string }>();
   for (const { file, result } of parts) {
     const { index, of } = result.shard;
     if (of === 1 || result.suites.some(({ runHashes }) => runHashes === undefined))
@@ -38,6 +39,15 @@ export function mergeResults(
       throw new UsageError(
         `${file}: comes from other code than ${parts[0]!.file}: they differ in ${printable(joinNames(changed, 3))}. Run all parts with the same code`,
       );
+    for (const { suite, fingerprint } of result.suites) {
+      if (fingerprint === undefined) continue;
+      const first = systems.get(suite) ?? { file, fingerprint };
+      if (fingerprint !== first.fingerprint)
+        throw new UsageError(
+          `${file}: has tested another system than ${first.file}: the same runs of ${printable(suite)} differ. Run all parts with the same environment variables and files, and try --self-check`,
+        );
+      systems.set(suite, first);
+    }
     if (seen.has(index)) throw new UsageError(`${file}: has part ${index + 1}, and so has ${seen.get(index)}`);
     seen.set(index, file);
   }

@@ -28,6 +28,7 @@ import { failureOf, fileReplayCommand, foundRunOf, type OutputFiles, originIn } 
 import type { CorpusEntry } from "../loader/corpus.ts";
 import { type Progress, progressOf, secondsSince } from "../progress.ts";
 import { ReplayCommands, type ReplaySettings } from "../replay/command.ts";
+import { takeFingerprint } from "../tasks/fingerprint.ts";
 import type { TaskRunner } from "../tasks/tasks.ts";
 import {
   type CampaignBackend,
@@ -119,14 +120,19 @@ export async function runSuite(
   const collector = new ViolationCollector(context, suite, commands);
   const triage = base && new (await import("./triage.ts")).Triage(base, context, suite, plan, commands, change);
   try {
-    return await runPhases(
-      { ...context, suite, plan, commands, collector, triage, change, scope },
-      entries,
-      unreadable,
-    );
+    const run = { ...context, suite, plan, commands, collector, triage, change, scope };
+    return await withFingerprint(run, await runPhases(run, entries, unreadable));
   } finally {
     await triage?.close();
   }
+}
+
+/** Lets `report` check that the shards of a campaign have tested the same system. Sources identify a built-in one. */
+async function withFingerprint(run: SuiteRun, outcome: SuiteOutcome): Promise<SuiteOutcome> {
+  const { pool, plan, modules, runSecondsMax, signal } = run;
+  if (plan.shard.of === 1 || modules.length === 0 || signal.aborted) return outcome;
+  const fingerprint = await takeFingerprint(pool, plan, runSecondsMax, signal);
+  return fingerprint === null ? outcome : { ...outcome, result: { ...outcome.result, fingerprint } };
 }
 
 async function runPhases(

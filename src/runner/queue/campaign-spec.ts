@@ -14,6 +14,8 @@ export interface CampaignSpec {
   readonly own: PackedUserCode;
   /** The implementation of each service that has several, by host. */
   readonly engines?: Readonly<Record<string, string>>;
+  /** For the user's own simulations: the fingerprint of the system that the command has. A worker needs the same. */
+  readonly fingerprint?: string;
   /** The fixed number of runs per batch, so that a restarted command recognizes the batches that are already done. */
   readonly batchRuns: number;
   /** The coverage settings. If absent, coverage is not measured. */

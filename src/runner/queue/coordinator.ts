@@ -20,6 +20,7 @@ import { PROJECT_ROOT } from "../loader/project.ts";
 import { outsidePromiseJobs } from "../outside-promises.ts";
 import { secondsSince } from "../progress.ts";
 import { finishViolation, type ShrinkControl } from "../replay/shrinking.ts";
+import { takeFingerprint } from "../tasks/fingerprint.ts";
 import { programProcessesOf } from "../tasks/recorded.ts";
 import type { FinishedViolation, FinishTask } from "../tasks/tasks.ts";
 import { type BatchRunner, LocalBatchRunner } from "../workers/batch-runner.ts";
@@ -56,6 +57,7 @@ export class Coordinator implements CampaignBackend {
   readonly #needs: WorkerRequirements;
   readonly #campaigns: string[] = [];
   readonly #coverage = new Map<string, readonly FileCoverage[]>();
+  readonly #fingerprints = new Map<string, string>();
   #threads = 0;
 
   constructor(connection: QueueConnection, channel: Channel, options: CoordinatorOptions) {
@@ -110,7 +112,11 @@ export class Coordinator implements CampaignBackend {
       ...(coverage && { coverage: true }),
     };
     const engines = this.#options.suites?.find(({ name }) => name === plan.suite)?.engines;
-    const draft = { plan, making, own, ...(engines && { engines }), ...(coverage && { coverage }) };
+    const fingerprint = await this.#fingerprintOf(plan, options);
+    // The fingerprint is a part of the campaign's name, so a resumed campaign reuses no batch of another system.
+    const system = { own, ...(engines && { engines }), ...(fingerprint && { fingerprint }) };
+    const draft = { plan, making, ...system, ...(coverage && { coverage }) };
+    if (options.signal.aborted) return { tally: new BatchCollector(), stoppedBy: "interrupt" };
     const campaign = contentHash({ ...draft, needs: this.#needs });
     const spec = await this.#publish(campaign, draft, options, giveUp);
     if (spec === null) return { tally: new BatchCollector(), stoppedBy: "interrupt" };
@@ -130,6 +136,16 @@ export class Coordinator implements CampaignBackend {
     const outcome = await runCampaign(runner, plan, { ...options, onBatch }).finally(() => runner.dismiss());
     if (restoreLayouts) await this.#keepCoverage(plan.suite, restoreLayouts(runner.takeHits()));
     return outcome;
+  }
+
+  /** Returns null for the built-in suites, which their sources identify, and after an interrupt. */
+  async #fingerprintOf(plan: CampaignPlan, { runSecondsMax, signal }: CampaignOptions): Promise<string | null> {
+    const { own, pool } = this.#options;
+    if (own.modules.length === 0) return null;
+    // These runs do not count for coverage.
+    const { value } = await pool.measure(() => takeFingerprint(pool, plan, runSecondsMax, signal));
+    if (value !== null) this.#fingerprints.set(plan.suite, value);
+    return value;
   }
 
   /** Stores the spec of a campaign in Redis. Returns null after an interrupt, or after a call of `giveUp`. */
@@ -177,13 +193,17 @@ export class Coordinator implements CampaignBackend {
    */
   async finish(task: FinishTask, control?: ShrinkControl): Promise<FinishedViolation> {
     const { redis } = this.#connection;
-    const key = REDIS_KEYS.finished(contentHash({ task, own: this.#options.own, needs: this.#needs }));
-    const known = redis.status === "ready" ? await redis.get(key).catch(ignoreRefusal) : null;
+    const { own } = this.#options;
+    const fingerprint = this.#fingerprints.get(task.suite);
+    const key = REDIS_KEYS.finished(contentHash({ task, own, fingerprint, needs: this.#needs }));
+    // A suite has no fingerprint if a corpus file has ended its campaign before the first generated run.
+    const isIdentified = own.modules.length === 0 || fingerprint !== undefined;
+    const known = isIdentified && redis.status === "ready" ? await redis.get(key).catch(ignoreRefusal) : null;
     if (known !== null) return decompress<FinishedViolation>(known);
     const finished = await finishViolation(this.#options.pool, task, control);
     // With more time, shrinking would have another result.
     const isFinal = finished.shrinking?.stoppedBy === undefined;
-    if (isFinal && redis.status === "ready")
+    if (isIdentified && isFinal && redis.status === "ready")
       await redis.set(key, compress(finished), "EX", KEY_TTL_SECONDS).catch(ignoreRefusal);
     return finished;
   }

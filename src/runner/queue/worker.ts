@@ -10,6 +10,7 @@ import { unlessAborted } from "../abort.ts";
 import type { CoverageSettings } from "../coverage/settings.ts";
 import { PROJECT_ROOT } from "../loader/project.ts";
 import { UsageError } from "../loader/usage-error.ts";
+import { takeFingerprint } from "../tasks/fingerprint.ts";
 import { LocalBatchRunner } from "../workers/batch-runner.ts";
 import { WorkerPool } from "../workers/pool.ts";
 import { packHits } from "./batch-hits.ts";
@@ -43,6 +44,9 @@ const LOCK_MS = 30_000;
 const STALLED_CHECK_MS = 1000;
 /** The number of times a batch may be lost with its worker before that counts as an error. */
 const LOSSES_MAX = 10;
+
+const OTHER_SYSTEM =
+  "its first runs differ from those of the command. Give both the same environment variables, let Git track every file that the simulation reads, and try --self-check";
 
 /** Runs simulations for campaigns on a queue, one campaign after the other. */
 export class QueueWorker {
@@ -114,6 +118,11 @@ export class QueueWorker {
     const presence = this.#announce(campaign, () => busy > 0);
     try {
       const pool = await whileBusy(() => this.#poolFor(spec));
+      if (!(await whileBusy(() => this.#hasSameSystem(spec, pool)))) {
+        await pool.close();
+        if (!this.#options.signal.aborted) this.#refuse(campaign, `${spec.plan.suite}: ${OTHER_SYSTEM}`);
+        return;
+      }
       const runner = new LocalBatchRunner(pool, spec.plan, spec.making);
       const { index, of } = spec.plan.shard;
       const left = new AbortController();
@@ -148,13 +157,23 @@ export class QueueWorker {
     }
   }
 
+  /** Whether this machine makes the same runs as the command does. */
+  async #hasSameSystem({ coverage, ...spec }: CampaignSpec, pool: WorkerPool): Promise<boolean> {
+    if (spec.fingerprint === undefined) return true;
+    // Code that runs only once in each thread must be left to a batch, which reports its coverage.
+    const own = coverage === undefined ? pool : await this.#poolFor(spec, 1);
+    const fingerprint = await takeFingerprint(own, spec.plan, spec.making.runSecondsMax, this.#options.signal);
+    if (own !== pool) await own.close();
+    return fingerprint === spec.fingerprint;
+  }
+
   /** Returns a pool of threads that have loaded the suite of a campaign. */
-  async #poolFor({ own, plan, coverage, engines = {} }: CampaignSpec): Promise<WorkerPool> {
+  async #poolFor({ own, plan, coverage, engines = {} }: CampaignSpec, workers = this.#threads): Promise<WorkerPool> {
     const bytes = own.parcel === null ? null : await this.#connection.redis.getBuffer(REDIS_KEYS.parcel(own.parcel));
     const folder = bytes === null ? "" : unpackBundle(own.parcel!, bytes);
     const code = resolveUserCodePaths(own, folder);
     const pool = new WorkerPool({
-      workers: this.#threads,
+      workers,
       ...code,
       coverage: coverage !== undefined && settingsOf(coverage, folder, code.real),
     });

@@ -20,6 +20,7 @@ import { probeConditions } from "../probes/probe.ts";
 import { type PatchedBug, ViolationAttributor } from "./attribution.ts";
 import { type BatchTask, type PlanTask, performBatch, scenarioOfAttempt } from "./batch.ts";
 import { describeStep, holdsAtBase, surveyChange } from "./change.ts";
+import { fingerprintOf } from "./fingerprint.ts";
 import { compareOutputs, isKill, runMutant, runOriginal } from "./mutant.ts";
 import type { RecheckTask } from "./recheck.ts";
 import { recordForPage } from "./recorded.ts";
@@ -73,6 +74,7 @@ const PERFORMERS = {
   load: (suite: AnySuite, _task: SuiteTask) => suite.engines ?? null,
   batch: performBatch,
   scenarioOfAttempt,
+  fingerprint: fingerprintOf,
   /** With `selfCheck`, runs the scenario twice, and throws an error that names the first difference. */
   scenario: (suite: AnySuite, { scenario, selfCheck }: ScenarioTask & { readonly selfCheck?: boolean }) => {
     const result = runAudited(suite, scenario);

@@ -232,6 +232,10 @@ const BASE_FIELDS = {
 /** The hashes that identify the runs. */
 const HASH_FIELDS = {
   hash: described(Schema.String, "A hash of the trace hashes of all generated runs, in order."),
+  fingerprint: optional(
+    Schema.String,
+    "A hash of the properties and of the first runs of the whole campaign. Only a part of a campaign with the user's own simulations has it, and `seatrial report` refuses parts in which it differs.",
+  ),
   runHashes: optional(
     Schema.String,
     "The trace hash of each run, as `run:hash` with spaces between. Only a part of a campaign has it (`--shard`): `seatrial report` adds up such parts.",

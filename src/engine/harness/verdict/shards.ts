@@ -80,7 +80,7 @@ export function mergeShards(parts: readonly CampaignResult[]): CampaignResult {
  * @param isLacking whether some shard ended before it got to this suite
  */
 function mergeSuite(parts: readonly SuiteResult[], isLacking: boolean): SuiteResult {
-  const { runHashes: _, clients: _clients, doubts: _doubts, ...first } = parts[0]!;
+  const { runHashes: _, fingerprint: _fingerprint, clients: _clients, doubts: _doubts, ...first } = parts[0]!;
   const totals = emptyTotals();
   for (const { faults, coverage, firstReached = {}, ...part } of parts) {
     const { rows, firstRuns = {} } = coverage;
