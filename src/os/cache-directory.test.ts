@@ -18,7 +18,7 @@ function fill(draft: string): void {
   fs.symlinkSync("..", join(draft, "src/up"), "junction");
 }
 
-test.each(["content/src/list.go", "content/src/up", "content", "files.json", "."])(
+test.each(["content/src/list.go", "content/src/up", "content", "checksums.json", "."])(
   "a folder is filled once, and again after the removal of %s",
   (removed) => {
     const counted = vi.fn(fill);
@@ -32,6 +32,20 @@ test.each(["content/src/list.go", "content/src/up", "content", "files.json", "."
     expect(fs.readdirSync(cache).sort()).toEqual(["go", "pruned"]);
   },
 );
+
+const DAMAGES = ["", "package", "package lost", "\0".repeat("package list".length)];
+
+test.each(DAMAGES)("a file or a folder is made again if its content has become %j", (damaged) => {
+  createAtomically(at("file"), (draft) => fs.writeFileSync(draft, "package list"));
+  expect(useEntry(at("file"))).toBe(true);
+  fs.writeFileSync(at("file"), damaged);
+  expect(useEntry(at("file"))).toBe(false);
+
+  const file = join(cachedFolder(at("go"), fill), "src/list.go");
+  fs.writeFileSync(file, damaged);
+  cachedFolder(at("go"), fill);
+  expect(fs.readFileSync(file, "utf8")).toBe("package list");
+});
 
 test("a link leads to the same place before and after the draft is renamed, as a junction must", () => {
   let targetInDraft = "";
@@ -74,5 +88,5 @@ test("a new entry removes those that nobody has used for a week", () => {
   age("pruned", 2);
   expect([useEntry(at("used")), useEntry(at("missing"))]).toEqual([true, false]);
   create("new");
-  expect(fs.readdirSync(cache).sort()).toEqual(["new", "pruned", "recent", "used"]);
+  expect(["new", "old", "recent", "used"].filter((name) => useEntry(at(name)))).toEqual(["new", "recent", "used"]);
 });

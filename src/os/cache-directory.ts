@@ -1,4 +1,5 @@
 // seatrial's cache and its entries. Threads and processes share the cache, and a cleaner may remove any file of it.
+// A power failure or a restored copy of the cache may also damage a file, so each one is checked before it is used.
 import { randomUUID } from "node:crypto";
 import {
   lstatSync,
@@ -12,6 +13,7 @@ import {
   writeFileSync,
 } from "node:fs";
 import { dirname, isAbsolute, join, relative } from "node:path";
+import process from "node:process";
 
 export { cacheDirectory, lastingCacheDirectory, NoCacheError } from "./private-directory.mjs";
 
@@ -23,9 +25,45 @@ const UNUSED_MS_MAX = 7 * DAY_MS;
  * unused entries.
  */
 const PRUNED_MARK = "pruned";
+/** The file in which the entry of a folder lists its paths, each with a checksum. */
+const FILE_LIST = "checksums.json";
 
-/** Returns whether the cache has an entry. If so, the entry counts as used now. */
+/** Returns whether the cache has a file with the content that {@link createAtomically} wrote. If so, it counts as used now. */
 export function useEntry(path: string): boolean {
+  return touch(path) && touch(sealOf(path, path));
+}
+
+/**
+ * Creates a cache file atomically: `write` fills a temporary path, which is then renamed to `path`. Other workers
+ * therefore never read a half-written entry.
+ */
+export function createAtomically(path: string, write: (draft: string) => void): void {
+  renameWhenWritten(path, (draft) => {
+    write(draft);
+    writeFileSync(sealOf(path, draft), "");
+  });
+}
+
+/**
+ * Returns the path of the empty file which says that an entry may have the content of `file`. The checksum is in its
+ * name, so workers that write different contents at once cannot separate an entry from its checksum.
+ */
+function sealOf(entry: string, file: string): string {
+  return `${entry}.${checksumOf(file)}.sum`;
+}
+
+/** Returns the size and the CRC-32 of a file, or a word that no file has if it cannot be read. */
+function checksumOf(file: string): string {
+  try {
+    const bytes = readFileSync(file);
+    return `${bytes.length}-${process.getBuiltinModule("node:zlib").crc32(bytes).toString(16)}`;
+  } catch {
+    return "unreadable";
+  }
+}
+
+/** Marks a path as used now. Returns false if it does not exist. */
+function touch(path: string): boolean {
   try {
     utimesSync(path, new Date(), new Date());
     return true;
@@ -35,11 +73,7 @@ export function useEntry(path: string): boolean {
   }
 }
 
-/**
- * Creates a cache file or folder atomically: `write` fills a temporary path, which is then renamed to `path`. Other
- * workers therefore never read a half-written entry.
- */
-export function createAtomically(path: string, write: (draft: string) => void): void {
+function renameWhenWritten(path: string, write: (draft: string) => void): void {
   const draft = `${path}-${randomUUID()}`;
   try {
     write(draft);
@@ -54,16 +88,16 @@ export function createAtomically(path: string, write: (draft: string) => void): 
 type LinkFolder = (path: string, target: string) => void;
 
 /**
- * Returns a folder of cached files. It is filled again if any of its files is missing.
+ * Returns a folder of cached files. It is filled again if any of its files is missing or damaged.
  *
- * @param entry a path in a {@link cacheDirectory}. It gets the folder and the list of its files
+ * @param entry a path in a {@link cacheDirectory}. It gets the folder and the checksums of its files
  * @param fill writes the files into an empty folder, which is renamed afterwards
  */
 export function cachedFolder(entry: string, fill: (draft: string, link: LinkFolder) => void): string {
   const folder = join(entry, "content");
-  if (useEntry(entry) && isComplete(entry)) return folder;
+  if (touch(entry) && isIntact(entry)) return folder;
   try {
-    createAtomically(entry, (draft) => {
+    renameWhenWritten(entry, (draft) => {
       const content = join(draft, "content");
       mkdirSync(content, { recursive: true, mode: 0o700 });
       fill(content, (path, target) => {
@@ -73,24 +107,31 @@ export function cachedFolder(entry: string, fill: (draft: string, link: LinkFold
         // Other systems store the relative path, which stays valid because the draft and the entry are in one folder.
         symlinkSync(isAbsolute(target) ? target : relative(dirname(link), join(folder, target)), link, "junction");
       });
-      writeFileSync(join(draft, "files.json"), JSON.stringify([...pathsBelow(draft, "content")]));
-      if (!isComplete(entry)) discard(entry);
+      const files = [...pathsBelow(draft, "content")].map((path) => [path, describePath(join(draft, path))]);
+      writeFileSync(join(draft, FILE_LIST), JSON.stringify(files));
+      if (!isIntact(entry)) discard(entry);
     });
   } catch (error) {
     // Another worker may have been faster.
-    if (!isComplete(entry)) throw error;
+    if (!isIntact(entry)) throw error;
   }
   return folder;
 }
 
-function isComplete(entry: string): boolean {
+function isIntact(entry: string): boolean {
   try {
-    for (const path of JSON.parse(readFileSync(join(entry, "files.json"), "utf8")) as string[])
-      lstatSync(join(entry, path));
-    return true;
+    const files = JSON.parse(readFileSync(join(entry, FILE_LIST), "utf8")) as [path: string, description: string][];
+    return files.every(([path, description]) => describePath(join(entry, path)) === description);
   } catch {
     return false;
   }
+}
+
+/** Returns the checksum of a file, or the kind of any other path. Throws if the path does not exist. */
+function describePath(path: string): string {
+  const stats = lstatSync(path);
+  if (stats.isFile()) return checksumOf(path);
+  return stats.isDirectory() ? "folder" : "link";
 }
 
 /** A folder and everything in it, as paths from `top`. Links are not followed. */

@@ -2,7 +2,7 @@ import { rmSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 import process from "node:process";
 import { threadId } from "node:worker_threads";
-import { useEntry } from "../../../os/cache-directory.ts";
+import { createAtomically, useEntry } from "../../../os/cache-directory.ts";
 import { cachePathOf } from "./bundle.ts";
 import { PLATFORM_FAILURES } from "./platform.ts";
 import { runUntilIdle } from "./standalone.ts";
@@ -65,6 +65,6 @@ function runSelfTest(mark: string): string | null {
   } finally {
     rmSync(program, { force: true });
   }
-  writeFileSync(mark, "");
+  createAtomically(mark, (draft) => writeFileSync(draft, ""));
   return null;
 }

@@ -78,15 +78,13 @@ function templateOf(library: string, schema: readonly SchemaFile[], calendarMs: 
   const files = [...schema, { path: "pg_sleep", sql: SLEEP }].map(({ path, sql }) => {
     return { path, sql, statements: splitStatements(sql).map(({ start, end }) => [start, end]) };
   });
-  useEntry(empty);
-  createAtomically(file, (draft) => {
-    const options = { encoding: "utf8", input: JSON.stringify(files) } as const;
-    const { status, stderr, error } = spawnSync(
-      process.execPath,
-      [TEMPLATE, draft, empty, String(calendarMs)],
-      options,
-    );
+  const build = (output: string, archive: string, input: typeof files) => {
+    const options = { encoding: "utf8", input: JSON.stringify(input) } as const;
+    const args = [TEMPLATE, output, archive, String(calendarMs)];
+    const { status, stderr, error } = spawnSync(process.execPath, args, options);
     if (status !== 0) throw new Error(stderr || String(error));
-  });
+  };
+  if (!useEntry(empty)) createAtomically(empty, (draft) => build("", draft, []));
+  createAtomically(file, (draft) => build(draft, empty, files));
   return file;
 }

@@ -1,11 +1,12 @@
 // template.mjs OUTPUT EMPTY TIME: the files of a new PGlite cluster with the schema on the standard input, as one file.
 // Every engine starts from them. The schema runs at TIME, in milliseconds since 1970.
 // Creating a cluster takes five seconds, so an archive of an empty one is kept as the file EMPTY.
+// If OUTPUT is an empty word, only that archive is made.
 // It is JavaScript because Node runs it as a process of its own, without a loader.
 //
 // The same schema gives the same bytes: a run must not depend on when and where its template was made.
 import { existsSync, readFileSync } from "node:fs";
-import { readFile, rename, writeFile } from "node:fs/promises";
+import { readFile, writeFile } from "node:fs/promises";
 import { createRequire } from "node:module";
 import process from "node:process";
 
@@ -69,9 +70,9 @@ if (!existsSync(empty)) {
   });
   const archive = await cluster.dumpDataDir("none");
   await cluster.close();
-  await writeFile(`${output}.tar`, Buffer.from(await archive.arrayBuffer()));
-  await rename(`${output}.tar`, empty);
+  await writeFile(empty, Buffer.from(await archive.arrayBuffer()));
 }
+if (output === "") process.exit(0);
 // The same random numbers, whether the archive was there or not.
 state = 1;
 nowMs = Number(time);

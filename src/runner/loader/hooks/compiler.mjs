@@ -4,7 +4,7 @@
 // which takes about 5 % of the time of a run.
 import { Buffer } from "node:buffer";
 import { hash, randomUUID } from "node:crypto";
-import { existsSync, readFileSync, renameSync, writeFileSync } from "node:fs";
+import { readFileSync, renameSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { sep } from "node:path";
 
@@ -12,6 +12,7 @@ const TOP = new URL("../../../../", import.meta.url).href;
 const require = createRequire(import.meta.url);
 const OPTIONS = { sourceType: "module", typescript: { onlyRemoveTypeImports: true } };
 const COMPILER = JSON.stringify([require("oxc-transform/package.json").version, OPTIONS]);
+const HASH_LENGTH = 40;
 
 /** The benchmarks find their data as the tests do, and start a real API server as the comparisons do. */
 const OWN = /^(?:(?:bench|models|properties|src)\/[^?#]*|test\/data-folder|upstream\/control-plane)\.ts(?:[?#]|$)/;
@@ -32,11 +33,15 @@ export function isOwnSource(url) {
  */
 export function compileSource(source, file, cache, hasMap = true) {
   if (cache === null) return compile(source, file, hasMap);
-  const entry = cache + sep + hash("sha1", `${COMPILER}${hasMap}${file}\n${source}`);
-  if (existsSync(entry)) return readFileSync(entry, "utf8");
+  const key = hash("sha1", `${COMPILER}${hasMap}${file}\n${source}`);
+  const entry = `${cache}${sep}${key}.txt`;
+  // An entry begins with the hash of its code.
+  const stored = readCacheEntry(entry);
+  const cached = stored.slice(HASH_LENGTH);
+  if (stored.startsWith(hash("sha1", cached))) return cached;
   const code = compile(source, file, hasMap);
   try {
-    writeCacheEntry(entry, code);
+    writeCacheEntry(entry, hash("sha1", code) + code);
   } catch {
     // The disk is full or the cache was removed, so the next start compiles the source again.
   }
@@ -55,6 +60,19 @@ function compile(source, file, sourcemap) {
   if (!sourcemap) return code;
   const json = JSON.stringify({ version: 3, sources: [file], names: map?.names, mappings: map?.mappings });
   return `${code}\n//# sourceMappingURL=data:application/json;base64,${Buffer.from(json).toString("base64")}\n`;
+}
+
+/**
+ * Returns the text of an entry, which may be damaged. That of a missing one is empty.
+ *
+ * @param {string} file
+ */
+export function readCacheEntry(file) {
+  try {
+    return readFileSync(file, "utf8");
+  } catch {
+    return "";
+  }
 }
 
 /**

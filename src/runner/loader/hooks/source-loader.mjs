@@ -8,7 +8,7 @@ import { existsSync, readFileSync } from "node:fs";
 import Module from "node:module";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import { writeCacheEntry } from "./compiler.mjs";
+import { readCacheEntry, writeCacheEntry } from "./compiler.mjs";
 
 /** The compiler prints each import declaration on one line. */
 const RELATIVE_IMPORT = /^(import|(?:import|export) [^;"\n]*from) "(\.[^"]+)";$/gm;
@@ -91,7 +91,8 @@ export class SourceLoader {
       const copy = pathOf(file);
       // Stacks, debuggers and V8's coverage use this URL. V8 would ignore one with a quotation mark.
       const url = pathToFileURL(file).href.replaceAll("'", "%27");
-      if (!existsSync(copy)) writeCacheEntry(copy, `${linked}\n//# sourceURL=${url}\n`);
+      const text = `${linked}\n//# sourceURL=${url}\n`;
+      if (readCacheEntry(copy) !== text) writeCacheEntry(copy, text);
       return { file, code: `export * from "${pathToFileURL(copy)}";\n//# sourceURL=${digest}` };
     });
   }

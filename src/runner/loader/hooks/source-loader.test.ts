@@ -1,4 +1,4 @@
-import { mkdtempSync, realpathSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readdirSync, readFileSync, realpathSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
@@ -15,6 +15,17 @@ function loaderOf(files: Readonly<Record<string, string>>) {
   const loader = new SourceLoader(cache, (source, file) => compileSource(source, file, cache));
   return (name: string) => loader.load(join(folder, name));
 }
+
+test("a damaged entry is compiled again", () => {
+  const own = mkdtempSync(join(cache, "damaged-"));
+  const compile = () => compileSource("export const n: number = 1;", "a.ts", own);
+  const code = compile();
+  const entry = join(own, readdirSync(own)[0]!);
+  for (const damaged of ["", readFileSync(entry, "utf8").replace("n = 1", "n = 2")]) {
+    writeFileSync(entry, damaged);
+    expect(compile()).toBe(code);
+  }
+});
 
 test("an edit takes effect although the file is in the cache", () => {
   for (const value of [1, 2, 1])

@@ -68,13 +68,14 @@ export function writePrograms(named?: string): string {
   const id = createHash("sha256").update(servers.join()).digest("hex").slice(0, 12);
   const folder = resolve(named ?? join(cacheFolder(), `${VERSION}-${id}`));
   try {
-    const others = servers.map(([name]) => join(folder, name)).filter(isOtherFile);
+    // In the cache, a server that does not look like ours is a damaged one.
+    const others = named === undefined ? [] : servers.map(([name]) => join(folder, name)).filter(isOtherFile);
     if (others.length > 0)
       throw new UsageError(
         ...others.map((file) => `${file}: is not seatrial's, and would be lost: name another --dir`),
       );
-    for (const [name, script] of [...servers, ["kubectl", KUBECTL] as const])
-      if (!isOtherFile(join(folder, name))) writeAtomically(join(folder, name), script, { mode: 0o755 });
+    const kubectl = isOtherFile(join(folder, "kubectl")) ? [] : [["kubectl", KUBECTL] as const];
+    for (const [name, script] of [...servers, ...kubectl]) writeAtomically(join(folder, name), script, { mode: 0o755 });
   } catch (error) {
     if (error instanceof UsageError) throw error;
     throw new UsageError(`${folder}: cannot be written: ${describeFsError(error)}; name another --dir`);
@@ -84,6 +85,6 @@ export function writePrograms(named?: string): string {
 
 function isOtherFile(file: string): boolean {
   const found = lstatSync(file, { throwIfNoEntry: false });
-  if (found === undefined) return false;
+  if (found === undefined || (found.isFile() && found.size === 0)) return false;
   return !found.isFile() || found.size > SCRIPT_BYTES_MAX || !readFileSync(file, "utf8").startsWith(HEAD);
 }

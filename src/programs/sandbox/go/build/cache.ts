@@ -45,6 +45,8 @@ function holderOf(lock: string): number | null {
   try {
     const [id, start] = readFileSync(lock, "utf8").split(" ");
     const pid = Number(id);
+    // A damaged lock names no process, and the signal to process 0 would succeed.
+    if (!(pid > 0)) return null;
     process.kill(pid, 0);
     // The cache outlasts a restart of the machine or of a container, after which the same pids are used again.
     // A container reports the uptime of its host, so only the start time shows its restart.

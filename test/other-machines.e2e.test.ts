@@ -1,0 +1,149 @@
+/** A result does not depend on the machine that has made it: neither on its variables, nor on the state of its cache. */
+import type { ChildProcess } from "node:child_process";
+import { readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { Redis } from "ioredis";
+import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
+import type { CampaignResult } from "../src/engine/harness/results/result.ts";
+import { KEY_PREFIX } from "../src/runner/queue/connection.ts";
+import { HAS_REDIS, TestRedis } from "../src/runner/queue/testing.ts";
+import { FIXTURES, inProcess, seatrial } from "./cli.ts";
+import { Repository } from "./repository.ts";
+
+let project: Repository;
+
+beforeEach(() => {
+  project = new Repository();
+  const copyOf = (file: string) => ({ [file]: readFileSync(join(FIXTURES, "election", file), "utf8") });
+  project.write({ "package.json": "{}", ...copyOf("machine.mjs"), ...copyOf("simulation.mjs") });
+});
+
+afterEach(() => {
+  vi.unstubAllEnvs();
+  project.remove();
+});
+
+const SETTINGS = ["--seed", "1", "--workers", "1", "--no-shrink", "--no-corpus"];
+
+/** Starts a command on a machine on which the election keeps its votes in memory, or on its disk. */
+function on(storage: "memory" | "disk", args: readonly string[], onOutput?: (text: string) => void) {
+  vi.stubEnv("STORAGE", storage);
+  let child: ChildProcess | undefined;
+  const finished = seatrial(args, (started, text) => {
+    child = started;
+    onOutput?.(text);
+  });
+  const kill = () => {
+    child?.kill("SIGKILL");
+    return finished;
+  };
+  onTestFinished(async () => void (await kill()));
+  return { finished, kill };
+}
+
+/** Returns the arguments of a campaign whose result has this name. */
+function campaign(name: string, ...options: readonly string[]): readonly string[] {
+  const reports = ["--reports", project.at("reports"), "--json", project.at(`reports/${name}.json`)];
+  return ["run", project.at("simulation.mjs"), ...SETTINGS, "--runs", "20", ...reports, ...options];
+}
+
+const resultOf = (name: string) =>
+  JSON.parse(readFileSync(project.at(`reports/${name}.json`), "utf8")) as CampaignResult;
+
+async function startRedis(): Promise<string> {
+  const redis = await TestRedis.start();
+  onTestFinished(() => redis.remove());
+  return redis.url;
+}
+
+describe.skipIf(!HAS_REDIS)("a queue", () => {
+  test("takes runs only from a worker that has the same system as the command", async () => {
+    const url = await startRedis();
+    const worker = ["worker", url, "--workers", "1"];
+    const command = on("memory", campaign("queued", "--queue", url));
+    const other = on("disk", worker);
+    const first = await Promise.race([other.finished, command.finished]);
+    expect(first.status, first.stdout + first.stderr).toBe(2);
+    on("memory", worker);
+    expect((await command.finished).status).toBe(1);
+    expect(resultOf("queued")).toMatchObject({ verdict: "violated", runs: 20 });
+  });
+
+  test("does not resume the campaign of another system", async () => {
+    const url = await startRedis();
+    const worker = ["worker", url, "--workers", "1"];
+    const killed = on("disk", campaign("killed", "--queue", url));
+    const earlier = on("disk", worker, (text) => text.includes("helping") && void killed.kill());
+    const client = new Redis(url);
+    const finishedBatches = () => client.keys(`${KEY_PREFIX}:*:completed`);
+    await expect.poll(finishedBatches, { timeout: 120_000 }).not.toEqual([]);
+    client.disconnect();
+    await Promise.all([killed.finished, earlier.kill()]);
+
+    on("memory", worker);
+    await on("memory", campaign("resumed", "--queue", url)).finished;
+    await on("memory", campaign("local")).finished;
+    expect(resultOf("resumed")).toMatchObject({ verdict: "violated", hash: resultOf("local").hash });
+  });
+});
+
+test("report adds up only shards that have tested the same system", async () => {
+  await on("memory", campaign("first", "--shard", "1/2")).finished;
+  const statusWith = async (storage: "memory" | "disk") => {
+    await on(storage, campaign("second", "--shard", "2/2")).finished;
+    return (await inProcess(["report", "first.json", "second.json"], project.at("reports"))).status;
+  };
+  expect([await statusWith("disk"), await statusWith("memory")]).toEqual([2, 0]);
+});
+
+describe("a damaged cache", () => {
+  beforeEach(() => void vi.stubEnv("XDG_CACHE_HOME", project.at("reports/cache")));
+
+  /** Replaces the content of every file in the cache. */
+  function damageCache(damage: (content: Buffer) => Buffer): void {
+    const damageFolder = (folder: string): void => {
+      for (const entry of readdirSync(folder, { withFileTypes: true })) {
+        const path = join(folder, entry.name);
+        // Links lead out of the cache.
+        if (entry.isDirectory()) damageFolder(path);
+        else if (entry.isFile()) writeFileSync(path, damage(readFileSync(path)));
+      }
+    };
+    damageFolder(project.at("reports/cache"));
+  }
+
+  test("changes nothing in the campaign of a program", async () => {
+    project.write({
+      "program.cjs": "exports.answer = 42;",
+      "simulation.mjs": `import { eventually, simulate } from "seatrial";
+        simulate("answer", {
+          program: new URL("./program.cjs", import.meta.url),
+          nodes: 1,
+          faults: [],
+          properties: [eventually("is right", ([node]) => node.state.exports.answer === 42)],
+        });`,
+    });
+    const run = async () => {
+      const { status, stderr } = await seatrial(campaign("program", "--runs", "1"));
+      expect(status, stderr).toBe(0);
+      return resultOf("program").hash;
+    };
+    const hash = await run();
+    // The first damage leaves a valid program that violates the property.
+    damageCache((content) => Buffer.from(content.toString("latin1").replace("answer = 42", "answer = 41"), "latin1"));
+    expect(await run()).toBe(hash);
+    damageCache(() => Buffer.alloc(0));
+    expect(await run()).toBe(hash);
+  });
+
+  test("does not make an old violation new", async () => {
+    vi.stubEnv("STORAGE", "memory");
+    project.commit();
+    project.write({ "machine.mjs": `${readFileSync(project.at("machine.mjs"), "utf8")}// A comment.\n` });
+    const statusOf = async () => (await inProcess(campaign("compared", "--base", "HEAD"), project.top)).status;
+    expect(await statusOf()).toBe(0);
+    damageCache((content) => (content.includes("votedFor") ? Buffer.alloc(content.length) : content));
+    expect(await statusOf()).toBe(0);
+    expect(resultOf("compared").preexisting).not.toEqual([]);
+  });
+});
