@@ -25,6 +25,7 @@ import {
   runTest,
   verifyInTest,
 } from "./runner/test-run.ts";
+import { chosenVitestSeed } from "./runner/vitest-seed.ts";
 
 export { choose } from "./api/contract/choice.ts";
 export {
@@ -65,7 +66,7 @@ export { mustHold } from "./runner/must-hold.ts";
 const vitest = currentTestFile() === undefined ? null : await import("vitest");
 if (vitest !== null) checkAfterAllTests();
 
-const vitestSeed = worker.__vitest_worker__?.config?.sequence?.seed;
+const vitestSeed = vitest === null ? undefined : chosenVitestSeed(worker.__vitest_worker__?.config?.sequence);
 
 const { optional } = Schema;
 const integerFrom = (minimum: number) =>
@@ -249,5 +250,7 @@ function withJobSettings(command: string): string {
   const variables = ["SEATRIAL_SEED", "SEATRIAL_RUNS", "SEATRIAL_PROFILE"]
     .filter((name) => process.env[name])
     .map((name) => `${name}=${shellQuote(process.env[name]!)}`);
-  return [...variables, command, ...(vitestSeed === undefined ? [] : [`--sequence.seed=${vitestSeed}`])].join(" ");
+  // The unsigned form gives the same runs, and cannot be mistaken for the time that Vitest fills in.
+  const seed = vitestSeed === undefined ? [] : [`--sequence.seed=${Number(vitestSeed) >>> 0}`];
+  return [...variables, command, ...seed].join(" ");
 }
