@@ -24,6 +24,28 @@ export function isArbitrary(value: unknown): value is Arbitrary<unknown> {
   return typeof generate === "function" && typeof shrink === "function";
 }
 
+/** Lets our fast-check shrink an arbitrary of version 5, which returns plain iterators instead of streams. */
+class ArbitraryOfAnyVersion extends fc.Arbitrary<unknown> {
+  readonly #given: Arbitrary<unknown>;
+
+  constructor(given: Arbitrary<unknown>) {
+    super();
+    this.#given = given;
+  }
+
+  generate(random: fc.Random, biasFactor: number | undefined): fc.Value<unknown> {
+    return this.#given.generate(random, biasFactor);
+  }
+
+  canShrinkWithoutContext(value: unknown): value is unknown {
+    return this.#given.canShrinkWithoutContext(value);
+  }
+
+  shrink(value: unknown, context: unknown): fc.Stream<fc.Value<unknown>> {
+    return fc.stream(this.#given.shrink(value, context));
+  }
+}
+
 /** The maximum number of simpler values to try when shrinking one value. Each attempt costs a run. */
 const SHRINKS_MAX = 24;
 
@@ -37,7 +59,7 @@ export class ValueSource {
   /** @param isSentAsJson whether a value may change on its way through JSON, as a date does */
   constructor(option: string, arbitrary: Arbitrary<unknown>, isSentAsJson: boolean) {
     this.#option = option;
-    this.#arbitrary = arbitrary;
+    this.#arbitrary = new ArbitraryOfAnyVersion(arbitrary);
     this.#isSentAsJson = isSentAsJson;
   }
 
