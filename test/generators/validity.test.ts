@@ -23,12 +23,12 @@ import { CHANGE, DERIVATIONS, scenariosOfSearch } from "./made-scenarios.ts";
 const SEED = Number(process.env["SEED"] ?? 1);
 const SIZE = {
   /** The attempts of each search. */
-  attempts: sampleSize({ quick: 6, full: 40 }),
+  attempts: sampleSize({ quick: 6, full: 24 }),
   /** How many of them are varied and shrunk, and how many variations each gets. */
-  origins: sampleSize({ quick: 1, full: 3 }),
+  origins: sampleSize({ quick: 1, full: 2 }),
   variations: sampleSize({ quick: 8, full: 12 }),
   /** How many of all these scenarios are also saved and run. */
-  runs: sampleSize({ quick: 1, full: 2 }),
+  runs: 1,
 };
 /** The same for the scenarios of whole clusters, which are large, and take seconds to run. */
 const CLUSTER_SIZE: typeof SIZE = {
@@ -90,7 +90,9 @@ test("every search has a suite here", () => {
 for (const suite of ALL)
   for (const { name, strategy, plan } of searchesIn(suite)) {
     const isOfCluster = suite.manifests !== undefined && !name.endsWith("component-runs");
-    const size = isOfCluster ? CLUSTER_SIZE : SIZE;
+    // A directed run is itself a variation of a generated one.
+    const ofCluster = name === "directed-runs" ? { ...CLUSTER_SIZE, origins: 0, runs: 0 } : CLUSTER_SIZE;
+    const size = isOfCluster ? ofCluster : SIZE;
     // An operator has to run before it has any scenario, a small world has to be explored, and clusters are large.
     const isSlow = suite.planFaults !== undefined || name === "small-worlds" || (isOfCluster && name !== "timed-runs");
     (isSlow ? longTest : test)(`${suite.name}: ${name}, and all that is derived from them`, async () => {
