@@ -41,6 +41,7 @@ export function commandsAfterVerify(typed: TypedCommand, { baseline }: Pick<RunO
 export function commandsAfterMutate(typed: TypedCommand, { baseline }: Pick<RunOptions, "baseline">): Commands {
   return {
     again: commandLine("mutate", ...typed.without()),
+    details: commandLine("mutate", ...typed.without("verbose"), "--verbose"),
     full: commandLine("mutate", ...typed.without("sample", "mutant", "baseline")),
     record: baseline && commandLine("mutate", ...typed.without("baseline"), "--json", baseline),
   };

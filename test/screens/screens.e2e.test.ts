@@ -120,6 +120,9 @@ test("a pass, its details, its coverage, and a test that has become weaker", asy
   await terminal.screen("holds", `${RUN} --json baseline.json`);
   await terminal.record("holds-markdown", MARKDOWN);
   await terminal.screen("coverage", `${RUN} --coverage`);
+  await terminal.type("cp reports/last-run.json measured.json");
+  // A campaign that measures less must not offer to replace the baseline.
+  context.expect(await terminal.type(`${RUN} --baseline measured.json`, 3)).not.toContain("--json measured.json");
   terminal.edit("outbox.simulation.mjs", (text) => text.replace('"all delivered"', '"all arrive"'));
   const record = await terminal.screen("undecided", `${RUN} --baseline baseline.json`, 3);
   await terminal.type(record);

@@ -74,7 +74,11 @@ function testAndReport(
   const directory = join(options.reports, "mutation");
   const json = options.json ?? join(directory, "mutation.json");
   const page = join(directory, "campaign.html");
-  const reports = new CampaignReports({ reports: options.reports, verbose: options.verbose ?? false });
+  const reports = new CampaignReports({
+    reports: options.reports,
+    verbose: options.verbose ?? false,
+    findings: options.findings,
+  });
   const linkTo = (path: string) => pathToFileURL(path).href;
   const paint = colorsFor(process.stdout);
   return withSession(undefined, async (session) => {
@@ -93,7 +97,12 @@ function testAndReport(
       process.stdout.write(reports.text(baseline.result, null, paint, { commands }));
       return exitStatusOf(baseline.result);
     }
-    const text = { verbose: options.verbose, width: process.stdout.columns, commands, ...replayOption() };
+    const text = {
+      verbose: options.verbose,
+      width: process.stdout.columns,
+      commands,
+      ...replayOption(options.findings),
+    };
     if (isViolated) {
       print(renderFindings(baseline.result, paint, text));
       progress.say(`Continuing with the ${pluralize(holding, "run")} in which all properties hold.`);

@@ -50,17 +50,21 @@ export function briefLinesOf(remarks: readonly ShownRemark[]): readonly string[]
     const prefix = suites.length === 0 ? "" : `${fitNames(suites, BRIEF.prefixLength - 2)}: `;
     return prefix + lineOf(row, [...new Set(own.flatMap(namesOf))]);
   });
-  return abridge(lines, BRIEF.lines, (more) => `${pluralize(more, "more remark")}: add --verbose.`);
+  return limitLines(lines, BRIEF.lines, (more) => `${pluralize(more, "more remark")}: add --verbose.`);
 }
 
 /** Cuts sentences and their number to the bounds of a verbose report. */
 export function fullLinesOf(sentences: readonly string[]): readonly string[] {
-  const lines = abridge(sentences, FULL.lines, (more) => `The result file has ${pluralize(more, "more remark")}.`);
+  const lines = limitLines(sentences, FULL.lines, (more) => `The result file has ${pluralize(more, "more remark")}.`);
   // Escapes make a text longer, and the first cut only spares the work for a huge one.
   return lines.map((line) => truncateMiddle(printable(truncateMiddle(line, 2 * FULL.length)), FULL.length));
 }
 
-function abridge(lines: readonly string[], most: number, describeRest: (count: number) => string): readonly string[] {
+function limitLines(
+  lines: readonly string[],
+  most: number,
+  describeRest: (count: number) => string,
+): readonly string[] {
   return lines.length <= most ? lines : [...lines.slice(0, most - 1), describeRest(lines.length - most + 1)];
 }
 

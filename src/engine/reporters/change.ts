@@ -32,7 +32,7 @@ export function describeChange(change: ChangeResult): string {
  *
  * @param base the name of the base revision
  */
-export function summarizeEffect(change: ChangeResult, base: string): readonly string[] {
+export function briefChangeLines(change: ChangeResult, base: string): readonly string[] {
   const { functions, values, differingRuns } = change;
   if (functions.length + values.length === 0) return [describeChange(change), ...notesOnChange(change, false)];
   const lines = orderedFunctions(change).map((one) => `${describePlace(one)} ${describeEffect(one)}.`);

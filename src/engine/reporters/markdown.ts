@@ -24,7 +24,7 @@ import {
 } from "./format.ts";
 import { describeOccurrences, nameOfFinding } from "./known-findings.ts";
 import { summarizeProperties } from "./screen/properties.ts";
-import { describeBoundsOf } from "./screen/scope.ts";
+import { describeBoundsOf, describeUntested } from "./screen/scope.ts";
 import { missedSituationsOf } from "./situations.ts";
 
 const MARKS = { holds: "✅ holds", violated: "❌ violated", unknown: "❓ undecided" } as const;
@@ -67,7 +67,8 @@ export function renderMarkdown(given: CampaignResult, { coverage }: MarkdownOpti
   add(RANK.verdict, [`## seatrial: ${MARKS[result.verdict]} ${text(describeVerdict(result))}`]);
   const reasons = (result.reasons ?? []).map((reason) => `❓ ${text(withPropertyNames(result.suites, reason))}`);
   const notes = [...abridge(reasons, REASONS_MAX, "reason"), ...remediesOf(result).slice(0, REASONS_MAX).map(text)];
-  const caveats = result.verdict === "violated" ? [] : caveatsOf(result, true).map(text);
+  const caveats =
+    result.verdict === "violated" ? [] : [...caveatsOf(result, true), ...describeUntested(result)].map(text);
   for (const note of [...notes, ...caveats]) add(RANK.failure, [`> ${note}`]);
   add(RANK.failure, suiteTable(result));
   for (const suite of result.suites)

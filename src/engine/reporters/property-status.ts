@@ -3,15 +3,18 @@ import { isLivenessUnchecked } from "../harness/verdict/counters.ts";
 import { whyUnverified } from "../harness/verdict/verification.ts";
 import { failuresByProperty } from "./coverage/gaps.ts";
 
-/** What a campaign has shown about one property. */
-export type PropertyStatus =
-  | "violated"
-  | "pre-existing violation"
-  | "undecided"
-  | "not checked"
-  | "never failing"
-  | "known finding"
-  | "holds";
+/** What a campaign can have shown about one property, the most urgent status first. */
+export const PROPERTY_STATUSES = [
+  "violated",
+  "pre-existing violation",
+  "not checked",
+  "undecided",
+  "never failing",
+  "known finding",
+  "holds",
+] as const;
+
+export type PropertyStatus = (typeof PROPERTY_STATUSES)[number];
 
 /** Returns the status of a property. A situation holds if a run has reached it. */
 export function statusOfProperty(property: SuiteResult["properties"][number], suite: SuiteResult): PropertyStatus {

@@ -14,7 +14,7 @@ import { joinSections, Layout, type NextStep, stepLine, type TextOptions, verdic
 import { nextStepOf } from "./screen/next-step.ts";
 import { problemSections } from "./screen/problems.ts";
 import { propertyLines, suiteRows } from "./screen/properties.ts";
-import { faultLines, headingOf, knownLines, stopLines, suiteNotes, untestedLines } from "./screen/scope.ts";
+import { describeUntested, faultLines, headingOf, knownLines, stopLines, suiteNotes } from "./screen/scope.ts";
 import { violationSections } from "./screen/violations.ts";
 
 export { type Colors, NO_COLORS };
@@ -30,7 +30,7 @@ export function renderText(given: CampaignResult, paint: Colors = NO_COLORS, opt
   const end = [
     ...stopLines(result, layout),
     ...remarkLines(result, layout),
-    ...untestedLines(result, layout),
+    ...describeUntested(result).map((text) => layout.paragraph(text, "")),
     ...(options.page === undefined ? [] : [`Report: ${printable(options.page)}`]),
     ...(next === null ? [] : [stepLine(next)]),
     verdictLine(result.verdict, describeVerdict(result), paint),

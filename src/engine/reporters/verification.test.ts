@@ -81,3 +81,10 @@ test("shards add up their walks, and the verbose report shows them", () => {
   const merged = mergeShards([0, 1].map((index) => ({ ...SAMPLE_HOLDS, suites, shard: { index, of: 2 } })));
   expect(verbose(merged)).toContain("8,642 walks");
 });
+
+test("a pass says that the user's constraint has cut the search", () => {
+  for (const render of [renderText, renderMarkdown])
+    expect(render(resultOf({ searches: [{ ...COMPLETE, beyondConstraint: 3 }] })).replace(/\s+/g, " ")).toContain(
+      "only within your constraint",
+    );
+});

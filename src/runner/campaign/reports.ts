@@ -6,6 +6,7 @@ import type { CampaignResult } from "../../engine/harness/results/result.ts";
 import { decideVerdict } from "../../engine/harness/verdict/verdict.ts";
 import { coverageFailures, parseThresholds, type Thresholds } from "../../engine/reporters/coverage/gate.ts";
 import { renderCoverageMarkdown } from "../../engine/reporters/coverage/markdown.ts";
+import { mayReplace } from "../../engine/reporters/coverage/regressions.ts";
 import { renderCoverageSummary } from "../../engine/reporters/coverage/summary.ts";
 import { allFiles } from "../../engine/reporters/coverage/totals.ts";
 import { type FileFormat, REPORTERS } from "../../engine/reporters/index.ts";
@@ -30,6 +31,8 @@ export interface ReportingOptions extends Readonly<Partial<Record<FileFormat, st
   readonly minCoverage?: string;
   readonly baseline?: string;
   readonly verbose?: boolean;
+  /** The files of known findings, which a replay command must repeat. */
+  readonly findings?: readonly string[] | undefined;
 }
 
 /** Checks the coverage of a campaign against the thresholds and the baseline, and renders its result. */
@@ -89,12 +92,20 @@ export class CampaignReports {
     const details = this.#isSaved ? commandLine("report", ...folder, "--verbose") : commands.details;
     // A new baseline does not help against an unmet threshold.
     const isBelow = coverageFailures(result, { thresholds: this.#thresholds }).length > 0;
+    const mayRecord = !isBelow && this.#baseline !== undefined && mayReplace(result, this.#baseline);
     const usable = {
       ...commands,
       details: verbose ? undefined : details,
-      record: isBelow ? undefined : commands.record,
+      record: mayRecord ? commands.record : undefined,
     };
-    return text.renderText(result, paint, { verbose, width, coverage, page, commands: usable, ...replayOption() });
+    return text.renderText(result, paint, {
+      verbose,
+      width,
+      coverage,
+      page,
+      commands: usable,
+      ...replayOption(this.#options.findings),
+    });
   }
 
   file(format: FileFormat, result: CampaignResult): string {

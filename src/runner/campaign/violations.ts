@@ -20,6 +20,7 @@ import { TERMINATED, unlessAborted } from "../abort.ts";
 import { type FoundRun, failureFileName, failureOf, fileReplayCommand } from "../failure-files.ts";
 import { type CorpusEntry, isInSearchCorpus, type Mismatch, scenarioOfEntry } from "../loader/corpus.ts";
 import type { ReplayCommands } from "../replay/command.ts";
+import { isUnshrunk } from "../replay/file-command.ts";
 import { afterFixesText, countActions, storyLines } from "../replay/report.ts";
 import { STORY_FORMAT, violationOf } from "../tasks/replay.ts";
 import type { FinishedViolation } from "../tasks/tasks.ts";
@@ -188,8 +189,7 @@ export class ViolationCollector {
   /** Returns a row whose command replays its failure file, and goes on shrinking if the interrupt has stopped that. */
   #withFileCommand(row: ViolationRow): ViolationRow {
     if (row.scenarioFile === null || this.#commands === undefined) return row;
-    const shrink = row.shrinkStoppedBy === "interrupt" || (row.run !== null && row.shrinkExecutions === 0);
-    return { ...row, replay: this.#commands.forFailureFile(row.scenarioFile, shrink) };
+    return { ...row, replay: this.#commands.forFailureFile(row.scenarioFile, isUnshrunk(row)) };
   }
 
   /** Returns a row with the words of the announced violations that it counts, so that the user can find each of them. */

@@ -1,25 +1,42 @@
+/** The short replay commands that a terminal gets. They name a failure file, and so work only on this machine. */
 import { existsSync } from "node:fs";
+import { decodeVariant } from "../../engine/harness/edits/variant.ts";
 import type { ViolationRow } from "../../engine/harness/results/result.ts";
 import type { TextOptions } from "../../engine/reporters/screen/layout.ts";
 import { isReadAtTerminal } from "../../os/ci.ts";
-import { commandLine } from "../failure-files.ts";
+import { commandLine, projectPath } from "../failure-files.ts";
 import { readScenarioDocument } from "../loader/document.ts";
 import { modulesNamedIn } from "../loader/scenarios.ts";
 
-/** Returns the option of a text report that gives a terminal short replay commands. A log keeps those that need no file. */
-export function replayOption(): Pick<TextOptions, "replayOfFile"> {
-  return isReadAtTerminal() ? { replayOfFile } : {};
+/**
+ * Returns the option of a text report that gives a terminal short replay commands. A log keeps those that need no file.
+ *
+ * @param findings the paths of the campaign's `--findings`
+ */
+export function replayOption(findings: readonly string[] = []): Pick<TextOptions, "replayOfFile"> {
+  if (!isReadAtTerminal()) return {};
+  const options = findings.flatMap((path) => ["--findings", projectPath(path)]);
+  const replayOfFile = (row: ViolationRow) =>
+    row.scenarioFile !== null && isSelfContained(row.scenarioFile)
+      ? commandLine("replay", row.scenarioFile, ...options, ...(isUnshrunk(row) ? ["--shrink"] : []))
+      : null;
+  return { replayOfFile };
 }
 
-function replayOfFile({ scenarioFile: file, shrinkExecutions, shrinkStoppedBy }: ViolationRow): string | null {
-  if (file === null || !existsSync(file)) return null;
+/** Whether the campaign has left the shrinking of a violation to its replay. A saved failure was shrunk earlier. */
+export function isUnshrunk({ run, shrinkExecutions, shrinkStoppedBy }: ViolationRow): boolean {
+  return shrinkStoppedBy === "interrupt" || (run !== null && shrinkExecutions === 0);
+}
+
+/** For safety, `replay` takes no checkout from a file, and no module outside the project. */
+function isSelfContained(file: string): boolean {
   try {
-    const { modules = [], replay } = readScenarioDocument(file).value as { modules?: string[]; replay: string };
-    // For safety, `replay` takes only the project's own modules from a file. The file's command names the others.
-    const command = modulesNamedIn(file).length === modules.length ? commandLine("replay", file) : replay;
-    return shrinkExecutions === 0 || shrinkStoppedBy === "interrupt" ? `${command} --shrink` : command;
+    if (!existsSync(file)) return false;
+    const { modules, real } = decodeVariant((readScenarioDocument(file).value as { modules?: string[] }).modules ?? []);
+    const hasOwnSource = real.some(({ checkout, release }) => (checkout ?? release) !== undefined);
+    return !hasOwnSource && modulesNamedIn(file).length === modules.length;
   } catch {
     // `report` may find another file in its place.
-    return null;
+    return false;
   }
 }

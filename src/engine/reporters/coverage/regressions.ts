@@ -78,6 +78,15 @@ export function regressionsOf(result: CampaignResult, baseline: CampaignResult):
     .map(printable);
 }
 
+/** Whether a campaign has tested and measured at least as much as the baseline, so that it may take its place. */
+export function mayReplace(result: CampaignResult, baseline: CampaignResult): boolean {
+  return baseline.suites.every((before) => {
+    const now = findSuite(result, before.suite);
+    if (now === undefined || (now.verification === undefined) !== (before.verification === undefined)) return false;
+    return now.runs >= before.runs && (now.code !== undefined || before.code === undefined);
+  });
+}
+
 function sizeOf({ runs, corpus }: SuiteResult): number {
   return runs + corpus;
 }

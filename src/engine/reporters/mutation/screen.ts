@@ -9,8 +9,8 @@ import {
   withOutcome,
 } from "../../harness/results/mutation.ts";
 import type { CampaignResult } from "../../harness/results/result.ts";
-import { runCountOf, subjectOf } from "../../harness/verdict/statement.ts";
-import { isVerification } from "../../harness/verdict/verification.ts";
+import { caveatsOf } from "../../harness/verdict/caveats.ts";
+import { describeVerdict } from "../../harness/verdict/statement.ts";
 import { formatCount, pluralize } from "../../narration/numbers.ts";
 import { propertyNameIn, withPropertyNames } from "../../narration/property-names.ts";
 import { joinNames, printable, truncate } from "../../narration/text.ts";
@@ -28,7 +28,7 @@ import {
 import { headingOf } from "../screen/scope.ts";
 import { replayStep } from "../screen/violations.ts";
 import { describeComparison, describeRetrial, describeUntested } from "./comparison.ts";
-import { describeChange, describeDifference, describeOutcome, OUTCOME_LABELS, placeOf } from "./text.ts";
+import { describeChange, describeDifference, describeOutcome, describeScore, OUTCOME_LABELS, placeOf } from "./text.ts";
 
 export interface MutationScreen {
   readonly mutation: MutationResult;
@@ -56,6 +56,8 @@ export function renderMutationScreen(screen: MutationScreen, paint: Colors, opti
   ];
   const next = nextStepOf(screen, layout);
   const end = [
+    ...(layout.verbose && comparison === undefined ? [layout.paragraph(describeScore(mutation), "")] : []),
+    ...caveatsOf(campaign, !layout.verbose).map((text) => layout.paragraph(text, "")),
     ...layout.list(skipped, MUTANTS_MAX, "file", (sentence) => [layout.paragraph(sentence, "")]),
     ...(written.length === 0 ? [] : [`Reports: ${printable(written.join(", "))}`]),
     ...(next === null ? [] : [stepLine(next)]),
@@ -65,11 +67,10 @@ export function renderMutationScreen(screen: MutationScreen, paint: Colors, opti
   return joinSections([summary.join("\n"), ...unkilled, end.join("\n")]);
 }
 
-function describeTrial({ mutation: { planned, population }, campaign }: MutationScreen): string {
-  const sample = population === null ? "" : `${formatCount(planned)} of `;
-  const test = isVerification(campaign) ? "the searches of verify" : pluralize(runCountOf(campaign.suites), "run");
+function describeTrial({ mutation: { mutants: tried, planned, population }, campaign }: MutationScreen): string {
+  const sample = tried.length === (population ?? planned) ? "" : `${formatCount(tried.length)} of `;
   const mutants = pluralize(population ?? planned, "mutant");
-  return `Tried ${sample}${mutants} against ${test}. A mutant is a small change of the code, and a property kills it by failing.`;
+  return `Tried ${sample}${mutants}: small changes of the code, which a property kills by failing.`;
 }
 
 /** Says how many mutants each property has killed. */
@@ -131,7 +132,7 @@ function mutantLines(mutant: TestedMutant, { campaign }: MutationScreen, { paint
 }
 
 function nextStepOf({ mutation, campaign }: MutationScreen, layout: Layout): NextStep | null {
-  const { again, full, record } = layout.options.commands ?? {};
+  const { again, full, record, details } = layout.options.commands ?? {};
   const { mutants, command, population, comparison } = mutation;
   const verdict = mutationVerdictOf(mutation);
   const [survivor] = withOutcome(mutants, "changed").concat(withOutcome(mutants, "unchanged", "unreached"));
@@ -142,7 +143,7 @@ function nextStepOf({ mutation, campaign }: MutationScreen, layout: Layout): Nex
     ["Strengthen the test, and try a survivor again", survivor && `${command} --mutant ${survivor.id}`],
     ["Try all mutants", (population !== null || comparison !== undefined) && full],
     ["See a counterexample", layout.pasteable(replay)],
-    ["Try all mutants", full],
+    ["See the details", details],
   ]);
   return replayStep(campaign, layout) ?? step;
 }
@@ -162,7 +163,7 @@ function verdictOf({ mutation, campaign }: MutationScreen): [CampaignResult["ver
   if (campaign.violations.length > 0) return ["violated", `without any mutant; in the runs that hold, ${outcome}`];
   switch (verdict) {
     case "passed":
-      return ["holds", `for ${subjectOf(campaign.suites)} without mutants, and ${outcome}`];
+      return ["holds", `${describeVerdict(campaign)}; ${outcome}`];
     case "belowThreshold":
       return ["violated", `because ${kills}, which is below ${scoreMin} % (--min-score)`];
     case "weaker":

@@ -16,6 +16,7 @@ export function nextStepOf(result: CampaignResult, layout: Layout): NextStep | n
   const steps: readonly PossibleStep[] = [
     ...(result.verdict === "holds" ? afterPass(result, layout) : afterProblems(result, layout)),
     ["See the details", layout.options.commands?.details],
+    ["Run the test again", layout.options.commands?.again],
   ];
   return replayStep(result, layout) ?? firstStep(steps);
 }
@@ -37,6 +38,7 @@ function afterProblems(result: CampaignResult, layout: Layout): readonly Possibl
   const errorReplay = layout.pasteable(error?.replay);
   const undecided = result.suites.flatMap(({ unknown }) => unknown);
   const problems = problemsOf(result);
+  const isOnlyCoverage = result.verdict === "unknown" && problems.every(({ kind }) => kind === "coverage");
   // More runs meet most obligations that a short test has missed.
   const mayNeedRuns = isShort(result) && problems.every(({ kind }) => kind === "no-runs" || kind === "unreached");
   return [
@@ -44,7 +46,7 @@ function afterProblems(result: CampaignResult, layout: Layout): readonly Possibl
     ["Replay", errorReplay && (isConditionError(error!) ? errorReplay : `${errorReplay} --tail 40`)],
     [REMEDY_LABEL, undecided.find(({ remedy }) => remedy)?.remedy],
     ["Replay", layout.pasteable(undecided.find(({ replay }) => replay)?.replay)],
-    ["Record a new baseline", problems.every(({ kind }) => kind === "coverage") && record],
+    ["Record a new baseline", isOnlyCoverage && record],
     ["Run the full test", mayNeedRuns && full],
     ["Then run the test again", problems.some(({ remedy }) => remedy !== undefined) && again],
   ];

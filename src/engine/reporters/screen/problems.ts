@@ -27,7 +27,7 @@ const OUTPUT_MAX = { lines: 20, length: 400 };
 export function problemSections(result: CampaignResult, layout: Layout, next: NextStep | null): string[] {
   const commandLines = (command: string | null | undefined, label = "Replay") => {
     const shown = layout.pasteable(command);
-    return shown === null || shown === next?.command ? [] : [stepLine({ label, command: shown }, "    ")];
+    return shown === null || next?.command.startsWith(shown) ? [] : [stepLine({ label, command: shown }, "    ")];
   };
   // The section about errors counts them itself.
   const problems = problemsOf(result).filter(({ kind }) => kind !== "errors");

@@ -4,9 +4,9 @@ import type { SuiteResult } from "../../harness/results/result.ts";
 import { runCountOf } from "../../harness/verdict/statement.ts";
 import { pluralize } from "../../narration/numbers.ts";
 import { propertyNameIn } from "../../narration/property-names.ts";
-import { joinNames, printable, truncate } from "../../narration/text.ts";
+import { joinNames, printable, truncate, truncateMiddle } from "../../narration/text.ts";
 import { guaranteesOf } from "../guarantees.ts";
-import { type PropertyStatus, statusOfProperty } from "../property-status.ts";
+import { PROPERTY_STATUSES, type PropertyStatus, statusOfProperty } from "../property-status.ts";
 import type { Layout } from "./layout.ts";
 
 type PropertyRow = SuiteResult["properties"][number];
@@ -19,8 +19,11 @@ interface Entry {
 }
 
 const APPLICABLE = "the built-in properties that apply to this test";
+const APART = ", apart from known findings";
 const ENTRIES_MAX = 12;
 const SUITES_MAX = 20;
+/** A row may be wider than the terminal, because its end limits what it says. */
+const ROW_LENGTH_MAX = 160;
 export const NAME_LENGTH_MAX = 80;
 
 /** Returns the entries of a suite, and its further safety and liveness properties, which are only counted. */
@@ -37,7 +40,7 @@ function entriesOf(suite: SuiteResult): { readonly entries: readonly Entry[]; re
   const wellKnown: Entry[] = named.map(({ name, properties }) => ({
     name,
     kind: properties.some(({ kind }) => kind === "eventually") ? "eventually" : "always",
-    status: properties.map((one) => statusOfProperty(one, suite)).find((one) => one !== "holds") ?? "holds",
+    status: PROPERTY_STATUSES.find((status) => properties.some((one) => statusOfProperty(one, suite) === status))!,
   }));
   const inGuarantees = new Set(named.flatMap(({ properties }) => properties));
   const others = suite.properties.filter((one) => one.kind !== "sometimes" && !isListed(one) && !inGuarantees.has(one));
@@ -74,7 +77,7 @@ function entryLines({ name, kind, status }: Entry, layout: Layout): string[] {
     case "holds":
       return [layout.item(good("✓"), kind === "sometimes" ? `${name} (reached)` : name)];
     case "known finding":
-      return [layout.item(good("✓"), `${name}, apart from known findings`)];
+      return [layout.item(good("✓"), name + APART)];
     case "never failing":
       return [layout.item(doubtful("!"), `${name}: may check nothing, because it also accepts corrupted states`)];
     case "not checked":
@@ -127,7 +130,7 @@ export function suiteRows(suites: readonly SuiteResult[], layout: Layout): strin
   const ordered = rows.toSorted((a, b) => Number(a.verdict === "holds") - Number(b.verdict === "holds"));
   return layout.list(rows.length > SUITES_MAX ? ordered : rows, SUITES_MAX, "suite", (row) => {
     const cells = [row.name.padEnd(nameWidth!), row.runs.padStart(runsWidth!), row.summary].filter(Boolean);
-    return [`  ${marks[row.verdict]} ${truncate(cells.join("  "), layout.width - 4)}`];
+    return [`  ${marks[row.verdict]} ${truncateMiddle(cells.join("  "), ROW_LENGTH_MAX)}`];
   });
 }
 
@@ -146,7 +149,8 @@ export function summarizeProperties(suite: SuiteResult, named = new Set<string>(
   const count = suite.properties.filter(
     (one) => one.kind !== "sometimes" && holds(statusOfProperty(one, suite)),
   ).length;
-  if (first === undefined) return checksWholeSystem(suite) ? countProperties(count, false) : APPLICABLE;
+  const apart = suite.knownFindings.length > 0 ? APART : "";
+  if (first === undefined) return (checksWholeSystem(suite) ? countProperties(count, false) : APPLICABLE) + apart;
   named.add(first.name);
-  return count > 1 ? `${first.name}, and ${countProperties(count - 1, true)}` : first.name;
+  return (count > 1 ? `${first.name}, and ${countProperties(count - 1, true)}` : first.name) + apart;
 }

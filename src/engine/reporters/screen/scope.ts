@@ -10,11 +10,11 @@ import { sumBy } from "../../simulator/collections.ts";
 import type { STAY_DOWN } from "../../simulator/failures.ts";
 import type { Fault } from "../../simulator/faults.ts";
 import {
+  briefChangeLines,
   describeChange,
   describeStep,
   differenceLines,
   summarizeChange,
-  summarizeEffect,
   unexecutedFunctions,
 } from "../change.ts";
 import { describeClients } from "../clients.ts";
@@ -108,7 +108,7 @@ export function describeBoundsOf(suite: SuiteResult): readonly string[] {
   ].map((sentence) => `${sentence}.`);
 }
 
-function describeSearch({ bounds, states, safetyOnly }: Search): string {
+function describeSearch({ bounds, states, safetyOnly, beyondConstraint }: Search): string {
   const limits = BOUND_NAMES.flatMap((name) => {
     const limit = bounds[name];
     return typeof limit === "number" && limit > 0 ? pluralize(limit, BOUNDS[name][0], BOUNDS[name][1]) : [];
@@ -117,6 +117,7 @@ function describeSearch({ bounds, states, safetyOnly }: Search): string {
   const clauses = [
     ...(limits.length > 0 ? [` with at most ${joinNames(limits)}`] : []),
     ...(absent.length > 0 ? [` without ${absent.join(" or ")}`] : []),
+    ...(beyondConstraint ? [" and only within your constraint"] : []),
     ...(safetyOnly ? [" for safety but not for liveness"] : []),
   ];
   return `Explored all ${pluralize(states, "state")}${clauses.join(",")}`;
@@ -128,7 +129,7 @@ function changeLines({ change }: SuiteResult, { base }: CampaignResult, prefix: 
   const since = base === undefined ? "the base" : describeBase(base);
   const [first, ...others] = verbose
     ? [describeChange(change), ...summarizeChange(change, true)]
-    : summarizeEffect(change, since);
+    : briefChangeLines(change, since);
   const lines = [layout.paragraph(prefix + first!), ...others.map((line) => layout.paragraph(line, "    "))];
   const { smallest } = change;
   if (smallest === undefined) return lines;
@@ -165,7 +166,7 @@ function findingLines(findings: SuiteResult["knownFindings"], layout: Layout): s
 }
 
 /** Says what a pass does not show, beyond the limits that its verdict line and its list of properties name. */
-export function untestedLines({ suites, verdict }: CampaignResult, layout: Layout): string[] {
+export function describeUntested({ suites, verdict }: CampaignResult): readonly string[] {
   if (verdict !== "holds") return [];
   const missed = sumBy(suites, ({ properties, reached, runs, verification }) =>
     runs === 0 || verification !== undefined
@@ -174,6 +175,7 @@ export function untestedLines({ suites, verdict }: CampaignResult, layout: Layou
   );
   const unexecuted = unexecutedFunctions(suites);
   const areModels = suites.length > 0 && suites.every(({ tested }) => tested === "models");
+  const beyond = isVerification({ suites }) ? "anything beyond the bounds" : "schedules and faults outside this sample";
   const parts = [
     ...(unexecuted.length > 0
       ? [
@@ -183,10 +185,10 @@ export function untestedLines({ suites, verdict }: CampaignResult, layout: Layou
           )}`,
         ]
       : []),
-    ...(areModels ? ["the real software"] : []),
+    areModels ? "the real software" : beyond,
     ...(missed > 0 ? [`${pluralize(missed, "rare situation")} that no run reached`] : []),
   ];
-  return parts.length === 0 ? [] : [layout.paint.doubtful(layout.paragraph(`Not tested: ${parts.join("; ")}.`, ""))];
+  return [`Not tested: ${parts.join("; ")}.`];
 }
 
 /** Says why a campaign has ended early, unless a violation or a reason already does. */

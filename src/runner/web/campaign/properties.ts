@@ -3,12 +3,12 @@ import type { CampaignResult, SuiteResult } from "../../../engine/harness/result
 import { isVerification } from "../../../engine/harness/verdict/verification.ts";
 import { propertyNameIn } from "../../../engine/narration/property-names.ts";
 import { describeOccurrences, nameOfFinding } from "../../../engine/reporters/known-findings.ts";
-import { type PropertyStatus, statusOfProperty } from "../../../engine/reporters/property-status.ts";
+import { PROPERTY_STATUSES, type PropertyStatus, statusOfProperty } from "../../../engine/reporters/property-status.ts";
 import { groupBy } from "../../../engine/simulator/collections.ts";
 import { html, type Markup } from "./html.ts";
 import { renderBadge, renderCommand, type Section, type Tone } from "./widgets.ts";
 
-/** The colour for each status of a property, the most urgent status first. */
+/** The colour for each status of a property. */
 const TONES = {
   violated: "bad",
   "pre-existing violation": "part",
@@ -20,7 +20,7 @@ const TONES = {
 } as const satisfies Record<PropertyStatus, Tone>;
 
 function renderSuiteProperties(suite: SuiteResult, isOpen: boolean): Markup {
-  const order = Object.keys(TONES);
+  const order = PROPERTY_STATUSES;
   const properties = suite.properties
     .filter(({ kind }) => kind !== "sometimes")
     .map((property) => ({ ...property, status: statusOfProperty(property, suite) }))
