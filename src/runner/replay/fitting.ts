@@ -46,11 +46,17 @@ function shorten(text: string, length: number, keepsEnd: boolean): string {
   const [, name, old, now] = /^(\S+ )(["[{].*) → (["[{].*)$/.exec(text) ?? [];
   const each = Math.floor((length - (name?.length ?? length) - " → ".length) / 2);
   if (old === undefined || now === undefined || each < CONTEXT)
-    return (keepsEnd && length >= 2 * CLAUSE_MIN ? truncateMiddle : truncate)(text, length);
+    return keepsEnd && length >= 2 * CLAUSE_MIN ? truncateMiddle(text, length) : withoutEnd(text, length);
   let same = 0;
   while (same < old.length && old[same] === now[same]) same++;
   const from = same < each - 2 ? 0 : same - Math.min(CONTEXT, Math.floor(each / 3));
   const part = (value: string) =>
     truncate(from === 0 ? value : `…${value.slice(from).replace(/^[\udc00-\udfff]/, "")}`, each);
   return `${name}${part(old)} → ${part(now)}`;
+}
+
+/** The first digits of a number would read like another number, so they are left out too. */
+function withoutEnd(text: string, length: number): string {
+  const cut = truncate(text, length);
+  return /\d/.test(text.charAt(cut.length - 1)) ? cut.replace(/\d+…$/, "…") : cut;
 }

@@ -67,7 +67,7 @@ export function renderMutationScreen(screen: MutationScreen, paint: Colors, opti
   return joinSections([summary.join("\n"), ...unkilled, end.join("\n")]);
 }
 
-function describeTrial({ mutation: { mutants: tried, planned, population }, campaign }: MutationScreen): string {
+function describeTrial({ mutation: { mutants: tried, planned, population } }: MutationScreen): string {
   const sample = tried.length === (population ?? planned) ? "" : `${formatCount(tried.length)} of `;
   const mutants = pluralize(population ?? planned, "mutant");
   return `Tried ${sample}${mutants}: small changes of the code, which a property kills by failing.`;
