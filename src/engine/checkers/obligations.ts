@@ -89,7 +89,8 @@ export const OBLIGATIONS = {
   },
   "fault/possible": {
     text: "Each kind in the option faults can be injected. If no run had it, further scenarios try it.",
-    remedy: "Remove that kind, or add the hosts, connections or disk calls that it needs.",
+    remedy:
+      "Remove that kind, or add what it needs: hosts, connections, disk calls, or a process that the option failures lets stay down.",
     unmet: "undecided",
     sizeMin: "part",
     reason: (kind) => `the option faults lists ${kind}, which could not be injected into this system`,

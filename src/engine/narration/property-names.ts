@@ -16,3 +16,9 @@ export function withPropertyNames(suites: readonly { readonly properties: readon
     return name === undefined || name === word ? word : `"${name}"`;
   });
 }
+
+/** Removes the part of an explanation that only repeats the name of its property. The rest may be empty. */
+export function withoutName(explanation: string, name: string): string {
+  const repetition = `does not hold: ${name}`;
+  return explanation.endsWith(repetition) ? explanation.slice(0, -repetition.length).replace(/: $/, "") : explanation;
+}

@@ -13,7 +13,7 @@ import type { RunResult, Violation } from "../../engine/harness/run/run.ts";
 import type { Scenario } from "../../engine/harness/suite/scenario.ts";
 import type { AnySuite } from "../../engine/harness/suite/suite.ts";
 import { pluralize } from "../../engine/narration/numbers.ts";
-import { propertyNameIn } from "../../engine/narration/property-names.ts";
+import { propertyNameIn, withoutName } from "../../engine/narration/property-names.ts";
 import { isInCi } from "../../os/ci.ts";
 import { displayPath } from "../../os/files.ts";
 import { TERMINATED, unlessAborted } from "../abort.ts";
@@ -109,9 +109,9 @@ export class ViolationCollector {
       const { injectedFaults } = detailsOf(found.violation);
       const faults = injectedFaults === undefined ? "" : ` (injected: ${injectedFaults})`;
       const name = this.#loaded === null ? property : propertyNameIn(this.#loaded, property);
-      const reason = explanation === `does not hold: ${name}` ? "" : `: ${explanation}`;
+      const reason = withoutName(explanation, name);
       // A campaign that stops at its first violation is about to print it in full.
-      if (!bail) progress.say(`Found a violation of "${name}"${reason}${faults}`);
+      if (!bail) progress.say(`Found a violation of "${name}"${reason && `: ${reason}`}${faults}`);
       this.#announced.push({ run, violation: found.violation });
     } else output.remove(before.file);
     this.#early.set(cause, { property, run, file });

@@ -12,7 +12,7 @@ import type { AnySuite } from "../../engine/harness/suite/suite.ts";
 import { decideRun } from "../../engine/harness/verdict/decisions.ts";
 import { SUBJECTS } from "../../engine/harness/verdict/statement.ts";
 import { formatCount, pluralize } from "../../engine/narration/numbers.ts";
-import { propertyNameIn } from "../../engine/narration/property-names.ts";
+import { propertyNameIn, withoutName } from "../../engine/narration/property-names.ts";
 import { citedSourceOf } from "../../engine/narration/sources.ts";
 import { joinNames, printable, printableLines, truncate, truncateMiddle } from "../../engine/narration/text.ts";
 import { formatSeconds, wrapText } from "../../engine/reporters/format.ts";
@@ -141,12 +141,11 @@ function passLines({ excuse, reached }: RunResult, replayed: ReplayedRun, isVerb
 function violationText({ property, explanation }: Violation, replayed: ReplayedRun, isVerbose: boolean): string[] {
   const { suite, retold: replay, paint, width } = replayed;
   const name = propertyNameIn(suite, property);
-  const text = isVerbose
-    ? printable(explanation)
-    : truncateMiddle(printable(explanation), EXPLANATION_LINES_MAX * width);
+  const reason = printable(withoutName(explanation, name));
+  const text = isVerbose ? reason : truncateMiddle(reason, EXPLANATION_LINES_MAX * width);
   return [
     `  ${paint.bad("✗")} ${printable(replay.checkedAt === undefined ? name : `${name} (${replay.checkedAt})`)}`,
-    ...(explanation === `does not hold: ${name}` ? [] : [wrapText(text, width, "    ")]),
+    ...(text === "" ? [] : [wrapText(text, width, "    ")]),
     ...findingLines(replayed),
   ];
 }

@@ -56,24 +56,20 @@ export function concludeWaiting(waiter: Waiter, work: WorkLog, places: Places): 
 
 /**
  * Concludes from the lines of a story: a change of a field that the property reads in the decisive step, or else that
- * step's last line, or else the last such change, or else the last line with a source.
+ * step's last line, or else the last such change. Any other line would be unrelated to the violation.
  */
 export function concludeLines(story: readonly StoryLine[], isProgram: boolean): Conclusion | undefined {
   const lines = story.filter(({ source }) => source !== undefined);
   const decisive = lines.filter(({ isDecisive }) => isDecisive);
   const earlier = decisive.length === 0 && !isProgram ? concludeRestart(story) : undefined;
   if (earlier !== undefined) return earlier;
-  const line =
-    decisive.findLast(({ read }) => read) ?? decisive.at(-1) ?? lines.findLast(({ read }) => read) ?? lines.at(-1);
+  const line = decisive.findLast(({ read }) => read) ?? decisive.at(-1) ?? lines.findLast(({ read }) => read);
   if (line === undefined) return undefined;
   const field = line.read && truncate(line.read[0] || "its state", 40);
   // Of a program, only the lines that have run are known, and not the one that has assigned a field.
-  const verb = isProgram ? "ends at" : "comes from";
   const text = line.isDecisive
     ? `The decisive ${isProgram ? "step ends at" : field ? `step changes ${field} at` : "event comes from"}`
-    : field
-      ? `The last change of ${field} in ${line.who} ${isProgram ? "is in a step that ends at" : verb}`
-      : `The last event with a known source ${verb}`;
+    : `The last change of ${field} in ${line.who} ${isProgram ? "is in a step that ends at" : "comes from"}`;
   return { text, frame: line.source! };
 }
 

@@ -94,7 +94,7 @@ export function listOmissions({ excludedCode = [], ignoredThresholds = [] }: Cam
 export function describeOmitted({ components, completeComponents }: CoverageOverview, shown: number): string | null {
   const parts = [
     ...(components.length > shown ? [`${components.length - shown} more with gaps`] : []),
-    ...(completeComponents > 0 ? [`${completeComponents} fully covered`] : []),
+    ...(completeComponents > 0 ? [`${completeComponents} more without gaps`] : []),
   ];
   return parts.length === 0 || components.length === 0 ? null : `and ${parts.join(", ")}`;
 }

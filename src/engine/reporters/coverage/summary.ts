@@ -1,3 +1,4 @@
+import type { FileCoverage } from "../../harness/results/code-coverage.ts";
 import type { CampaignResult } from "../../harness/results/result.ts";
 import { printable, truncate } from "../../narration/text.ts";
 import type { Colors } from "../colors.ts";
@@ -15,8 +16,8 @@ export interface SummaryOptions {
 
 /** Explains the measures that other coverage tools lack. */
 const LEGENDS: Partial<Record<Measure, string>> = {
-  situations: "situations: the cases that some run should reach (sometimes properties)",
-  properties: "properties: your conditions that reject a corrupted state, and so can fail",
+  situations: "situations: the cases that some run should reach, as declared with sometimes()",
+  properties: "properties: your conditions that can fail, as a trial on deliberately wrong states shows",
   rules: "rules: the decisions that a model can take, such as granting a vote",
 };
 
@@ -104,13 +105,17 @@ function renderTable(
 /** Adds a column with the lines that never ran to a table of components, if some of them are single files. */
 function withMissedLines(table: readonly string[], rows: readonly Totals[], result: CampaignResult, width: number) {
   const files = new Map(allFiles(result).map((file) => [file.path, file]));
-  const cells = [
-    "not executed",
-    ...rows.map(({ name }) => (files.has(name) ? missedRanges(files.get(name)!).join(", ") : "")),
-  ];
+  const cells = ["not executed", ...rows.map(({ name }) => (files.has(name) ? describeMissed(files.get(name)!) : ""))];
   const room = width - (table[0]?.length ?? 0) - 3;
   if (cells.slice(1).every((cell) => cell === "") || room < cells[0]!.length) return table;
   return table.map((line, i) => `${line}   ${truncate(cells[i]!, room)}`.trimEnd());
+}
+
+/** Names the lines that never ran or, if all did, those with a branch that was never taken. */
+function describeMissed(file: FileCoverage): string {
+  const ranges = missedRanges(file);
+  const lines = new Set(file.branches.flatMap(([line, arms]) => (arms.includes(0) ? line : [])));
+  return ranges.length > 0 || lines.size === 0 ? ranges.join(", ") : `a branch in ${[...lines].join(", ")}`;
 }
 
 function formatShare(share: Share, hasFraction: boolean): string {

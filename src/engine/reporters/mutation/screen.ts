@@ -135,7 +135,12 @@ function nextStepOf({ mutation, campaign }: MutationScreen, layout: Layout): Nex
   const { again, full, record, details } = layout.options.commands ?? {};
   const { mutants, command, population, comparison } = mutation;
   const verdict = mutationVerdictOf(mutation);
-  const [survivor] = withOutcome(mutants, "changed").concat(withOutcome(mutants, "unchanged", "unreached"));
+  // A mutant that keeps the runs from reaching a situation is the least likely to be harmless.
+  const [survivor] = [
+    ...mutants.filter(({ lostSituations }) => lostSituations.length > 0),
+    ...withOutcome(mutants, "changed"),
+    ...withOutcome(mutants, "unchanged", "unreached"),
+  ];
   const [replay] = mutants.flatMap(({ outcome }) => (outcome.kind === "killed" ? (outcome.replay ?? []) : []));
   const step = firstStep([
     ["Run the test again", verdict === "interrupted" && again],

@@ -79,7 +79,9 @@ function entryLines({ name, kind, status }: Entry, layout: Layout): string[] {
     case "known finding":
       return [layout.item(good("✓"), name + APART)];
     case "never failing":
-      return [layout.item(doubtful("!"), `${name}: may check nothing, because it also accepts corrupted states`)];
+      return [
+        layout.item(doubtful("!"), `${name}: may check nothing, because it also accepts deliberately wrong states`),
+      ];
     case "not checked":
       return [layout.item(doubtful("-"), `${name}: not tested, because ${WHY_UNCHECKED[kind]}`)];
     case "undecided":

@@ -69,6 +69,8 @@ export function headingOf(result: CampaignResult, suites: readonly SuiteResult[]
   const settings = [
     ...(hasSeed && verbose ? [`profile ${profile}`] : []),
     ...(hasSeed ? [`seed ${seed}`] : []),
+    // The count of runs then exceeds `--runs`.
+    ...(hasSeed && suites.length === 1 && suites[0]!.corpus > 0 ? ["with saved scenarios"] : []),
     ...(schedule === undefined ? [] : [`schedule ${schedule}`]),
   ];
   const rest = `${subject === null ? "" : ` (${subject})`}${settings.map((one) => `, ${one}`).join("")}`;

@@ -3,7 +3,7 @@ import type { CampaignResult, SuiteResult, ViolationRow } from "../../harness/re
 import { sentencesOf } from "../../harness/results/violation-rows.ts";
 import { describeViolatedBounds } from "../../harness/verdict/verification.ts";
 import { pluralize } from "../../narration/numbers.ts";
-import { propertyNameIn, withPropertyNames } from "../../narration/property-names.ts";
+import { propertyNameIn, withoutName, withPropertyNames } from "../../narration/property-names.ts";
 import { citedSourceOf } from "../../narration/sources.ts";
 import { printable, truncate } from "../../narration/text.ts";
 import { describeShrinking, describeViolated, formatSeconds, SHRINKING_STOPPED } from "../format.ts";
@@ -80,9 +80,9 @@ function heading({ violation, suite, isPreexisting }: Found, namesSuite: boolean
 function explanationLines({ violation, suite, isPreexisting }: Found, layout: Layout): string[] {
   const { property, explanation, comparison, shrinkExecutions, shrinkSeconds, shrinkStoppedBy } = violation;
   const sentences = sentencesOf(violation).map((text) => withPropertyNames([suite], text));
-  const repeatsName = explanation === `does not hold: ${propertyNameIn(suite, property)}`;
+  const brief = layout.verbose ? explanation : withoutName(explanation, propertyNameIn(suite, property));
   const texts = [
-    ...(repeatsName && !layout.verbose ? [] : [explanation]),
+    ...(brief === "" ? [] : [brief]),
     ...(layout.verbose ? sentences : sentences.slice(0, SENTENCES_MAX)),
     ...(comparison === undefined ? [] : [`${isPreexisting ? "" : "Counted as new. "}${comparison}`]),
   ];
