@@ -7,28 +7,30 @@ import { seatrial } from "../../../test/cli.ts";
 const folder = mkdtempSync(join(tmpdir(), "contract-"));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-async function run(name: string) {
+async function run(name: string, ...more: readonly string[]) {
   const options = ["--seed", "1", "--runs", "40", "--workers", "1", "--reports", join(folder, name)];
-  const { status, stdout } = await seatrial(["run", `contract/${name}.mjs`, ...options]);
+  const { status, stdout } = await seatrial(["run", `contract/${name}.mjs`, ...options, ...more]);
   const replay = /Replay: npx seatrial (.*)/.exec(stdout)?.[1]?.split(" ") ?? [];
   return { status, text: stdout.replace(/\s+/g, " "), replay };
 }
 
 test("a disk that changes in place loses the same writes as a pure one", async () => {
-  const { status, text } = await run("disk-changed-in-place");
+  const { status, text } = await run("disk-changed-in-place", "--verbose");
   expect(status).toBe(1);
-  const runs = [...text.matchAll(/no-lost-writes (violated \d+ times, first in run \d+)/g)].map(([, found]) => found);
+  const runs = [...text.matchAll(/no lost writes[^,]*, (violated \d+ times, first in run \d+)/g)].map(
+    ([, found]) => found,
+  );
   expect(runs).toEqual([runs[0], runs[0]]);
 });
 
 test("an exception is a violation that is shrunk, saved and replayed", async () => {
-  const { status, text, replay } = await run("step-throws");
+  const { status, text, replay } = await run("step-throws", "--verbose");
   expect(status).toBe(1);
   expect(text).toMatch(
     /throws Error: unreachable: a third holder \(at contract\/step-throws.mjs:8:\d+\).* to 3 faults/,
   );
   expect(readdirSync(join(folder, "step-throws", "failures"))).toHaveLength(1);
-  expect(await seatrial(replay)).toMatchObject({ status: 1, stdout: expect.stringContaining("no-process-throws") });
+  expect(await seatrial(replay)).toMatchObject({ status: 1, stdout: expect.stringContaining("✗ no process throws") });
 });
 
 test.each([

@@ -88,7 +88,7 @@ describe("bugs with ids", () => {
       const file = reports.at("named", "bugs", "C01.json");
       const { status, stdout } = await inProcess(["replay", file, ...SUITES, "--tail", "3"]);
       expect(status).toBe(1);
-      expect(stdout).toContain("with the seeded bug C01\n  VIOLATED counter/acknowledged-is-durable");
+      expect(stdout).toContain("with the seeded bug C01\n\n  ✗ counter/acknowledged-is-durable");
       expect(stdout).toContain("The run is the same as the recorded one.");
     });
 
@@ -96,7 +96,14 @@ describe("bugs with ids", () => {
       const failure = reports.json<Failure>("named", "bugs", "C01.json");
       const fixed = reports.at("fixed.json");
       writeFileSync(fixed, JSON.stringify({ ...failure, bug: null, seatrial: "0.0.1" }));
-      const { status, stdout } = await inProcess(["replay", fixed, ...SUITES, "--trace-file", reports.at("trace")]);
+      const { status, stdout } = await inProcess([
+        "replay",
+        fixed,
+        ...SUITES,
+        "--verbose",
+        "--trace-file",
+        reports.at("trace"),
+      ]);
       expect(status).toBe(0);
       expect(stdout).toContain("When the file was written, counter/acknowledged-is-durable was violated");
       expect(stdout).toMatch(/The first difference is event \d+, which is now:\n.* ms {2}c\d/);
@@ -133,7 +140,7 @@ describe("bugs without ids", () => {
     ]);
     const again = await inProcess(["replay", reports.at("bugs", "C05.json"), ...SUITES]);
     expect(again.status).toBe(1);
-    expect(again.stdout).toContain("with the seeded bug C05\n  VIOLATED counter/copies-converge");
+    expect(again.stdout).toContain("with the seeded bug C05\n\n  ✗ counter/copies-converge");
   });
 });
 

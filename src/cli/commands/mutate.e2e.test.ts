@@ -57,10 +57,10 @@ test.each([
 test("survivors are printed and are on the page, and a low score does not pass", () => {
   const { id, location } = entryOf("last < 3", "last >= 3");
   expect(all.stdout).toMatch(
-    new RegExp(`${id}  mutation/tickets.ts:${location.start.line}:\\d+  last < 3 → last >= 3`),
+    new RegExp(`mutation/tickets.ts:${location.start.line}:\\d+  last < 3 → last >= 3  \\(${id}\\)`),
   );
   expect(all.stdout).toContain("Not mutated: mutation/simulation.ts defines a suite or properties");
-  expect(all.stdout).toContain("The score is below 90 %");
+  expect(all.stdout).toMatch(/^Verdict: VIOLATED .* below 90 %/m);
   expect(all.status).toBe(1);
   const page = readFileSync(reports.at("all", "mutation", "campaign.html"), "utf8");
   expect(page).toMatch(/<h1 class="bad">Mutation score \d+ %/);
@@ -77,8 +77,8 @@ test("the counterexample of a killed mutant replays", async () => {
 });
 
 test.each([
-  ["reordered", 0, "Passed: 1 of 1 property confirmed"],
-  ["broken", 3, "tickets/unique no longer kills a mutant"],
+  ["reordered", 0, "; 1 of 1 property confirmed"],
+  ["broken", 3, '"unique" no longer kills a mutant'],
 ])("against a baseline, %s properties give the status %i", async (properties, expected, text) => {
   vi.stubEnv("PROPERTIES", properties);
   const { status, stdout } = await mutate("again", "--baseline", reports.at("all", "mutation", "mutation.json"));
@@ -96,13 +96,13 @@ test("a mutant that no run reaches tests nothing", async () => {
 test("a mutant is not blamed for the end of a worker that has tried others", async () => {
   vi.stubEnv("SMALL_HEAP", "1");
   const ids = [entryOf("last > 0", "last >= 0").id, entryOf("last < 3", "last >= 3").id];
-  expect((await mutate("one", "--mutant", ...ids)).stdout).toMatch(/^Crashed +0$/m);
+  expect((await mutate("one", "--mutant", ...ids)).stdout).toMatch(/kill 0 of \d mutants? \(0 %\)\n$/);
 });
 
 test("a mutant whose outputs cannot be compared is a survivor, and is not called equal", async () => {
   vi.stubEnv("LARGE_OUTPUTS", "1");
   const { stdout } = await mutate("one", "--mutant", entryOf("last < 3", "last >= 3").id);
-  expect(stdout).toMatch(/^Crashed +0$/m);
+  expect(stdout).toMatch(/kill 0 of \d mutants? \(0 %\)\n$/);
   expect(stdout.replace(/\s+/g, " ")).toContain("the outputs could not be compared");
   expect(stdout).not.toContain("no difference");
 });
@@ -110,10 +110,10 @@ test("a mutant whose outputs cannot be compared is a survivor, and is not called
 test("after a violation without mutants, only the runs that hold test them", async () => {
   vi.stubEnv("TAKEN_TICKET", "8");
   const ids = [entryOf("sync: true", "false").id, entryOf("last > 0", "last >= 0").id];
-  const { status, stdout } = await mutate("some", "--no-shrink", "--mutant", ...ids);
+  const { status, stdout, stderr } = await mutate("some", "--no-shrink", "--mutant", ...ids);
   expect(stdout).toContain("ticket 8 is handed out twice");
-  expect(stdout).toContain("Mutation score: 50 % (1/2)");
-  expect(stdout).toMatch(/violated without a mutant.* only [1-3]?\d of 40 runs/);
+  expect(stdout).toMatch(/^Verdict: VIOLATED without any mutant.* kill 1 of 2 mutants/m);
+  expect(stderr).toMatch(/Continuing with the [1-3]?\d runs in which all properties hold/);
   expect(status).toBe(1);
 });
 

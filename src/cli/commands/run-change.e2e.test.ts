@@ -65,7 +65,7 @@ test("the reports say how each changed function has behaved, whatever the worker
   expect(isLarge!.differed).toBeGreaterThan(0);
   expect(isLarge!.differed).toBeLessThan(isLarge!.reached);
   expect(unused).toMatchObject({ name: "unused", reached: 0 });
-  expect(stdout).toContain("unused (rules.mjs:5): never reached");
+  expect(stdout).toContain("unused (rules.mjs:5) is not executed by any run");
   expect(stdout).toMatch(/reply to op\d+, response.size: "small" → "<b>large"/);
   expect(result.suites[0]!.searches!.find(({ name }) => name === "directed-runs")!.attempts).toBeGreaterThan(0);
   expect(await replay(change.smallest!.replay!)).toMatchObject({
@@ -90,7 +90,7 @@ test("a refactoring that moves a file never differs, and gets no further attempt
   repository.write({ "moved.mjs": moved, "simulation.mjs": simulation({ rules: "./moved.mjs" }) });
   const { status, stdout, change } = await compare();
   expect(status).toBe(0);
-  expect(stdout).toContain("half (moved.mjs:4): reached in 8 runs, never differed");
+  expect(stdout).toContain("half (moved.mjs:4) behaves as before.");
   expect(change).toMatchObject({ runs: 8, values: [], addedFiles: ["moved.mjs"], removedFiles: ["old.ts"] });
 });
 
