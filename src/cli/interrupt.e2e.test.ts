@@ -22,7 +22,7 @@ test("an immediate repeat of a signal is the same interrupt, and a later one exi
 
 test("SIGTERM to npx alone interrupts the campaign, which prints its verdict", async () => {
   const project = await InstalledProject.create();
-  const args = "--offline seatrial run raft --seed 1 --time 60s --workers 1 --no-corpus".split(" ");
+  const args = "--offline seatrial run raft --seed 1 --time 60s --workers 1 --no-corpus --verbose".split(" ");
   const env = Object.fromEntries(Object.entries(process.env).filter(([name]) => !/^(npm_|VITEST)/.test(name)));
   const npx = spawn("npx", args, { cwd: project.path, env });
   onTestFinished(() => void npx.kill());

@@ -37,7 +37,7 @@ test("arguments and variables reach the program as they are written, also from a
 
 test("a host that has ended does not answer the probe", async () => {
   const text = "{ name: a, program: ends.cjs, nodes: 1, mayExit: true, faults: [], probe: { path: / } }";
-  expect(await run(text)).toMatch(/^1 .*every-host-answers .* n1 has ended with exit code 0/);
+  expect(await run(text)).toMatch(/^1 .*✗ every host answers, .* n1 has ended with exit code 0/);
 });
 
 test.each([

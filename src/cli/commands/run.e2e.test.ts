@@ -52,7 +52,7 @@ describe("a campaign", () => {
     );
     expect(status).toBe(0);
     expect(stderr).toContain("counter (2 corpus files, 12 generated runs, profile quick), seed 1 (from --seed)");
-    expect(stdout).toContain("counter: HOLDS");
+    expect(stdout).toContain("Verdict: HOLDS in all 14 runs of your code");
     expect(stdout).toContain("12 generated runs and 2 corpus files");
     expect(stdout).toContain("Situations that no run reached: counter/sometimes/flown.");
     const result = lastRun();
@@ -121,7 +121,7 @@ describe("a campaign", () => {
       many,
       `suite: counter\nsystem: {counters: 3, limit: 1}\nworkload: [${workload}]\nphases: {chaosMs: 100}\n`,
     );
-    const { status, stdout } = await run("--scenario", many);
+    const { status, stdout } = await run("--scenario", many, "--verbose");
     expect(status).toBe(1);
     expect(stdout).toContain("Shrunk from 5 to 2 faults and operations");
     const [file] = readdirSync(reports.at("failures"));
@@ -129,7 +129,7 @@ describe("a campaign", () => {
   });
 
   test("with --time makes as many runs as fit", async () => {
-    const { status, stderr } = await run("--no-corpus", "--time", "1s");
+    const { status, stderr } = await run("--no-corpus", "--time", "1s", "--verbose");
     expect(status).toBe(0);
     expect(stderr).toContain("as many runs as fit into the time");
     expect(lastRun()).toMatchObject({ stoppedBy: "time" });
@@ -194,7 +194,7 @@ describe("a campaign", () => {
     writeFileSync(odd, "suite: counter\nsystem: {counters: 1}\nphases: {chaosMs: 10}\nexpect: {verdict: violated}\n");
     const { status, stdout } = await run("--scenario", "scenarios/counter", odd);
     expect(status).toBe(1);
-    expect(stdout).toContain("3 corpus files");
+    expect(stdout).toContain("after 3 runs");
     expect(lastRun().violations).toMatchObject([
       { property: "scenario/odd", explanation: "expected it to violate a property; it holds", run: null },
     ]);
@@ -262,7 +262,7 @@ describe("a campaign with errors", () => {
   test("saves its violations when it is interrupted", async () => {
     const args = [...COMMON, ...LIMITED, "--reports", reports.path, "--runs", "10000000"];
     const { status, stdout } = await seatrial(args, (child, text) => {
-      if (text.includes("✗") && !text.includes("Interrupted")) child.kill("SIGINT");
+      if (text.includes("Found a violation") && !text.includes("Interrupted")) child.kill("SIGINT");
     });
     expect(status).toBe(130);
     expect(stdout).toContain("Interrupted: this result covers the runs made until then.");

@@ -53,7 +53,7 @@ test("run and replay leave a scenario undecided whose fault is never triggered",
   const file = write("never.yaml", `suite: raft\nsystem: { voters: 3 }\nfaults: [${fault}]\nphases: { chaosMs: 10 }\n`);
   for (const command of [["replay"], ["run", "--workers", "1", "--reports", files.path, "--scenario"]]) {
     const { status, stdout } = await inProcess([...command, file]);
-    expect(stdout.replace(/\s+/g, " ")).toMatch(/UNDECIDED.*faults\[0\] \(kill\) was never triggered/);
+    expect(stdout.replace(/\s+/g, " ")).toMatch(/faults\[0\] \(kill\) was never triggered.*Verdict: UNDECIDED/);
     expect(status).toBe(3);
   }
 });

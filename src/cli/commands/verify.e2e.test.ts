@@ -54,12 +54,12 @@ test.skipIf(!HAS_REDIS)("a worker of the queue makes the searches", async () => 
     });
   });
   const { status, text } = await command(
-    `grows --bounds timers=2 --bounds timers=3 --no-coverage --queue ${redis.url}`,
+    `grows --bounds timers=2 --bounds timers=3 --no-coverage --verbose --queue ${redis.url}`,
   );
   expect(status, text).toBe(3);
   expect(text).toMatch(/timers=2\S* 6 states.*timers=3\S* 10 states.*no search reached grows\/\S*negative/);
 
-  const sampled = await command(`ends --no-coverage --time 10m --queue ${redis.url}`);
+  const sampled = await command(`ends --no-coverage --time 10m --verbose --queue ${redis.url}`);
   expect(sampled.status, sampled.text).toBe(0);
   expect(sampled.text).toMatch(/without bounds, [\d,]+ generated runs?, .*found no violation/);
 });

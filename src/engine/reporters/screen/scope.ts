@@ -118,7 +118,7 @@ function describeSearch({ bounds, states, safetyOnly, beyondConstraint }: Search
   const absent = BOUND_NAMES.flatMap((name) => (bounds[name] === 0 ? BOUNDS[name][1] : []));
   const clauses = [
     ...(limits.length > 0 ? [` with at most ${joinNames(limits)}`] : []),
-    ...(absent.length > 0 ? [` without ${absent.join(" or ")}`] : []),
+    ...(absent.length > 0 ? [` without ${joinNames(absent).replace(" and ", " or ")}`] : []),
     ...(beyondConstraint ? [" and only within your constraint"] : []),
     ...(safetyOnly ? [" for safety but not for liveness"] : []),
   ];
