@@ -92,7 +92,7 @@ test("after a change of timing, shards and all reports name an old bug as pre-ex
   expect(await report("text")).toContain(
     "Verdict: HOLDS in 9 runs of your code (under 1 % of a full test), without faults, except for 1 pre-existing violation",
   );
-  expect(await report("markdown")).toContain("### ⚠️ Pre-existing: `numbers/never-broken`");
+  expect(await report("markdown")).toContain("### ⚠️ Pre-existing: `never broken`");
   expect(await report("junit")).toContain('<skipped type="pre-existing"');
   expect(await report("html")).toContain(">1 pre-existing violation</a>");
   const second = read("2.json");

@@ -2,6 +2,7 @@
 import {
   type BaselineComparison,
   isConfirmed,
+  isSurvivor,
   type MutationResult,
   mutationVerdictOf,
   scoreOf,
@@ -43,6 +44,7 @@ export interface MutationScreen {
 const PROPERTIES_MAX = 12;
 /** The maximum number of mutants that are listed for one outcome. One unused function has dozens. */
 const MUTANTS_MAX = 5;
+const SURVIVORS_MAX = 12;
 const DIFFERENCE_LENGTH_MAX = 200;
 
 export function renderMutationScreen(screen: MutationScreen, paint: Colors, options: TextOptions): string {
@@ -116,7 +118,9 @@ function outcomeSections(screen: MutationScreen, layout: Layout): string[] {
   return OUTCOME_LABELS.flatMap(([kind, label]) => {
     const all = withOutcome(screen.mutation.mutants, kind);
     if (kind === "killed" || all.length === 0) return [];
-    const lines = layout.list(all, MUTANTS_MAX, "mutant", (mutant) => mutantLines(mutant, screen, layout));
+    const lines = layout.list(all, isSurvivor(all[0]!) ? SURVIVORS_MAX : MUTANTS_MAX, "mutant", (mutant) =>
+      mutantLines(mutant, screen, layout),
+    );
     return [`  ${label} (${formatCount(all.length)}):`, ...lines].join("\n");
   });
 }
