@@ -44,7 +44,7 @@ test("run, verify and merged shards name the property that never fails, and only
   const verify = "verify s.mjs --workers 1 --bounds requests=2 --no-coverage";
   for (const command of [`${RUN} --json whole.json`, verify, "report 1.json 2.json"]) {
     const text = (await run(command)).stdout.replace(/\s+/g, " ");
-    expect(text).toMatch(/Verdict: HOLDS .*with misspelt\/p never failing/);
+    expect(text).toMatch(/Verdict: HOLDS .*with "p" of misspelt never failing/);
     expect(text).toContain("reads the field trem");
   }
   expect([...countsIn("1.json"), ...countsIn("2.json")]).toEqual(countsIn("whole.json"));
@@ -56,7 +56,7 @@ test("run, verify and merged shards name the property that never fails, and only
   project.write({ "old.json": whole.replaceAll("property/can-fail", "other") });
   expect((await run("report old.json --min-coverage properties=1 --exit-code")).status).toBe(3);
   const compared = await run("report whole.json --baseline main.json --exit-code");
-  expect(compared).toMatchObject({ status: 3, stdout: expect.stringContaining("misspelt/p no longer fails") });
+  expect(compared).toMatchObject({ status: 3, stdout: expect.stringContaining('In misspelt, "p" no longer fails') });
 });
 
 test("a condition that only asserts passes a replay", async () => {

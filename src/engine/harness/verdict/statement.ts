@@ -89,7 +89,7 @@ function limitsOfPass(result: Campaign): readonly string[] {
     decideSuite(suite, { shard })
       .unmet.filter((one) => !(isLimited && isImpliedBySearch(one, component)))
       .filter((one) => !isImpliedBySize(one, suite))
-      .map((one) => inPlainWords(one, suite)),
+      .map((one) => inPlainWords(one, suite, suites.length > 1)),
   );
   const chosen = component === undefined ? `with only --search ${search}` : `with only the component ${component}`;
   return [...(isLimited ? [chosen] : []), ...describeSharedTime(suites), ...limitsOf(unmet)].map((limit) =>
@@ -103,11 +103,12 @@ function isImpliedBySize({ id, subject }: UnmetObligation, suite: SuiteResult): 
   return id === "search/attempted" && !isLeftOut && isShort({ suites: [suite] });
 }
 
-function inPlainWords(unmet: UnmetObligation, suite: SuiteResult): UnmetObligation {
+function inPlainWords(unmet: UnmetObligation, suite: SuiteResult, namesSuite: boolean): UnmetObligation {
   const { id, row, subject } = unmet;
   const { without: _without, ...rest } = row;
   if (id === "search/attempted") return { ...unmet, row: { ...rest, with: () => "only some of its searches" } };
   if (id === "search/in-time") return { ...unmet, row: { ...rest, with: () => "an exhaustive search unfinished" } };
   if (id === "part/included") return { ...unmet, subject: Object.hasOwn(PARTS, subject) ? PARTS[subject]! : subject };
-  return id === "property/can-fail" ? { ...unmet, subject: `"${propertyNameIn(suite, subject)}"` } : unmet;
+  if (id !== "property/can-fail") return unmet;
+  return { ...unmet, subject: `"${propertyNameIn(suite, subject)}"${namesSuite ? ` of ${suite.suite}` : ""}` };
 }

@@ -169,7 +169,7 @@ function unfailingProperties({ now, before }: Comparison): readonly string[] {
   const earlier = failuresByProperty(before);
   return Object.entries(failuresByProperty(now))
     .filter(([id, count]) => count === 0 && earlier[id]! > 0)
-    .map(([id]) => `${id} no longer fails on any damaged state; it did in the baseline.`);
+    .map(([id]) => `In ${now.suite}, ${id} no longer fails on any damaged state; it did in the baseline.`);
 }
 
 function lostRules(comparison: Comparison): readonly string[] {
