@@ -66,7 +66,7 @@ test("an endless handler is a violation that stops a campaign, and is shrunk and
   const { status, text, replay } = seatrial(
     "run loop.test.mjs --seed 1 --runs 3 --bail --workers 2 --json result.json",
   );
-  expect(text).toContain("loop/every-step-returns");
+  expect(text).toContain("✗ every step returns");
   expect(text).toMatch(REPORT);
   expect(JSON.parse(project.read("result.json")).stoppedBy).toBe("bail");
   expect(status).toBe(1);

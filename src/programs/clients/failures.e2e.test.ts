@@ -12,7 +12,7 @@ test("workers find, shrink, store, replay and show the failure of a client", asy
   const module = fileURLToPath(new URL("../../../examples/seat-booking/simulation.ts", import.meta.url));
   const options = ["--seed", "1", "--runs", "20", "--workers", "1", "--bail", "--self-check", "--html"];
   const found = await seatrial(["run", module, ...options, "--reports", reports]);
-  expect(found.stdout).toMatch(/✗ seat-booking\/client-assertions[\s\S]*Open in a browser/);
+  expect(found.stdout).toMatch(/✗ client assertions[\s\S]*Open in a browser/);
   const file = readdirSync(files.at("cli", "failures")).find((name) => name.endsWith(".json"))!;
   const { scenario, origin } = files.json<Failure>("cli", "failures", file);
   expect(scenario.workload).toHaveLength(2);

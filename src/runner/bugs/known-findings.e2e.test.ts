@@ -46,7 +46,7 @@ function findingWith(line: RegExp, changed: string): string {
 
 describe("a run that violates a property only because of a known finding", () => {
   test("does not count as a violation: the campaign holds, names the finding and saves one example", async () => {
-    const { status, stdout } = await run(...LIMITED, ...FINDINGS, "--bail");
+    const { status, stdout } = await run(...LIMITED, ...FINDINGS, "--bail", "--verbose");
     expect(status).toBe(0);
     expect(stdout).toContain("Known finding counter#3, 1 run: A counter that has reached three does not stop");
     const { knownFindings, violations, runs, hash } = lastRun();
@@ -95,7 +95,8 @@ describe("a run that violates a property only because of a known finding", () =>
     );
     const args = ["run", "counter", "--suites", `${FIXTURES}suites.ts`, "--workers", "1", ...LIMITED];
     const { status, stdout } = await inProcess([...args, "--reports", reports.path], reports.path);
-    expect(stdout).toContain("Known finding own, 1 run");
+    expect(stdout).toMatch(/Reproduced 1 known finding .*: A counter that has reached/);
+    expect(lastRun().knownFindings).toMatchObject([{ id: "own", runs: 1 }]);
     expect(status).toBe(0);
   });
 });

@@ -44,7 +44,7 @@ describe("run --manifests", () => {
     const files = { "web.yaml": WEB.replace("replicas", "replikas: 1\n  replicas"), "deeper/secret.yml": SECRET };
     const { status, stdout, stderr } = await run(files, "--runs", "2", "--no-corpus");
     expect(stderr).toContain('web.yaml:6:13: Deployment.apps "web": unknown field "spec.replikas"');
-    expect(stdout).toContain("control-plane: HOLDS");
+    expect(stdout).toMatch(/^control-plane .*\nVerdict: HOLDS in (all )?2 runs/ms);
     expect(status).toBe(0);
     expect(reports.json<CampaignResult>("last-run.json").runs).toBe(2);
   });
@@ -125,7 +125,7 @@ expect: { verdict: holds }
 
   test("have paths relative to the scenario file", async () => {
     const { status, stdout } = await runFile("web.yaml", { "web.yaml": WEB });
-    expect(stdout).toContain("control-plane: HOLDS");
+    expect(stdout).toMatch(/^control-plane .*\nVerdict: HOLDS in 1 run /ms);
     expect(status).toBe(0);
   });
 

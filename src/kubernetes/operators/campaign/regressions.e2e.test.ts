@@ -101,15 +101,16 @@ test("an operator's failure counts as fixed only if its caches may list in eithe
 
   edit("length: 2", "length: 0");
   const { status, stdout } = project.seatrial(["replay", file]);
-  expect(stdout).toMatch(/, variation \d+\n {2}VIOLATED relists\/same-final-objects/);
-  expect(stdout).toContain("Objects in the scenario:\n    Site default/one");
+  expect(stdout).toMatch(/, variation \d+\n\n {2}✗ same-final-objects\n/);
+  expect(stdout).toContain("\n  Site default/one");
   expect(stdout).toMatch(
     /FAULT.*list of sites: default\/one.*prints one has its ConfigMap already.*list of configmaps: empty/s,
   );
-  expect(stdout).toContain('writtenOnlyWithoutFaults: "create configmaps default/one"');
   expect(status).toBe(1);
-  const again = project.seatrial(/Replay: npx seatrial (.*)/.exec(stdout)![1]!.split(" "));
+  const again = project.seatrial([.../Replay: npx seatrial (.*)/.exec(stdout)![1]!.split(" "), "--verbose"]);
   expect([again.status, again.stdout]).toEqual([1, expect.stringContaining("its run is the same")]);
+  expect(again.stdout).toContain("Objects in the scenario:\n    Site default/one");
+  expect(again.stdout).toContain('writtenOnlyWithoutFaults: "create configmaps default/one"');
 
   edit("maps.has(name)", "false");
   const fixed = project.seatrial(["replay", file]);
