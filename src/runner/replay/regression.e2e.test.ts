@@ -202,7 +202,7 @@ describe("in a project that has installed seatrial", () => {
     fix();
     expect(vitest().status).toBe(0);
     project.write("sim/counter.test.mjs", moved.replace('"counter"', '"tally"').replace("runs: 20", "runs: 1"));
-    expect(vitest().stderr).toContain("tally: 1 saved scenario did not run");
+    expect(vitest().stderr).toMatch(/Error: tally .*\? 1 saved scenario did not run/s);
     const renamed = withOneWorker(project).seatrial(["run", "sim/counter.test.mjs", "--runs", "1"]);
     expect(renamed.stdout.replace(/\s+/g, " ")).toContain("counter.test.mjs no longer defines its suite counter");
     expect(renamed.status).toBe(3);
