@@ -1,3 +1,4 @@
+import { isProgramConfig } from "../../engine/harness/suite/sandbox.ts";
 import type { Origin, TracedStep } from "../../engine/narration/causes.ts";
 import { type Frame, framesText } from "../../engine/narration/frames.ts";
 import type { TracedLine } from "../../engine/narration/story.ts";
@@ -44,6 +45,8 @@ export class Places {
 
   /** For a model: the last of the places that {@link inModel} names. */
   sourceInModel(line: TracedLine, isDecisive: boolean): Frame | undefined {
+    // The line of a program may follow from a model's answer, whose source says nothing about the program.
+    if (isProgramConfig(line.step?.process.config) && line.who === line.step!.process.id) return undefined;
     const { notes, isOfEffect } = this.#behind(line, isDecisive);
     const frames = (isOfEffect ? [line.origin!] : notes.slice(-RULES_MAX)).flatMap((one) => this.frameOf(one) ?? []);
     return frames.findLast(isOwnCode) ?? frames.at(-1);
