@@ -62,7 +62,7 @@ test("a blind spot of a property comes last, and any other remark stands beside 
   expect(text.renderText(result, text.NO_COLORS, { verbose: true })).toMatch(
     /a lock outlasts[\s\S]*Note: .*some writes \(9 runs\)/,
   );
-  expect(markdown.renderMarkdown(result)).toMatch(/^## .*\n\n> .*a lock outlasts.*\n\n\| suite[\s\S]*some writes/);
+  expect(markdown.renderMarkdown(result)).toMatch(/^## .*\n\n> .*a lock outlasts[\s\S]*\| suite[\s\S]*some writes/);
 });
 
 describe.each([

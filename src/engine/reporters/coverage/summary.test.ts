@@ -43,7 +43,7 @@ describe("a campaign's coverage", () => {
         raft             1/2  50 %   1/2  50 %    2/5  40 %   1/2  50 %
         control-plane            -   1/3  33 %    3/8  37 %   1/2  50 %
         total            1/2  50 %   2/4  50 %   3/10  30 %   1/2  50 %
-        situations: the cases that some run should reach (sometimes properties)
+        situations: the cases that some run should reach, as declared with sometimes()
         rules: the decisions that a model can take, such as granting a vote
 
       Situations never reached: raft/sometimes/snapshot-installed

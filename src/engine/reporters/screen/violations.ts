@@ -15,7 +15,7 @@ const VIOLATIONS_MAX = 20;
 const STORIES_MAX = 3;
 const SENTENCES_MAX = 4;
 /** The paragraphs of a violation that comes too late for a story. */
-const PARAGRAPHS_MAX = 2;
+const LATE_MAX = { paragraphs: 2, length: 180 };
 const STORY_LINES_MAX = 40;
 const STORY_WIDTH_MAX = 120;
 
@@ -56,9 +56,11 @@ export function violationSections(result: CampaignResult, layout: Layout, hasNex
   const isOnly = hasNextStep && all.filter(({ isPreexisting }) => !isPreexisting).length === 1;
   return layout.list(all, VIOLATIONS_MAX, "violation", (found, i) => {
     const hasStory = layout.verbose || (i < STORIES_MAX && !found.isPreexisting);
+    const texts = explanationsOf(found, layout);
+    const abridged = texts.slice(0, LATE_MAX.paragraphs).map((text) => truncate(text, LATE_MAX.length));
     const lines = [
       heading(found, result.suites.length > 1, layout),
-      ...explanationLines(found, layout).slice(0, layout.verbose || i < STORIES_MAX ? undefined : PARAGRAPHS_MAX),
+      ...(layout.verbose || i < STORIES_MAX ? texts : abridged).map((text) => layout.paragraph(text, "    ")),
       ...(hasStory ? storyLines(found.violation, layout) : []),
       ...fileLines(found.violation, layout, !isOnly || i > 0),
     ];
@@ -77,7 +79,7 @@ function heading({ violation, suite, isPreexisting }: Found, namesSuite: boolean
   return `  ${mark} ${printable(title)}${paint.faint(printable(`${place}, violated ${where}`))}`;
 }
 
-function explanationLines({ violation, suite, isPreexisting }: Found, layout: Layout): string[] {
+function explanationsOf({ violation, suite, isPreexisting }: Found, layout: Layout): string[] {
   const { property, explanation, comparison, shrinkExecutions, shrinkSeconds, shrinkStoppedBy } = violation;
   const sentences = sentencesOf(violation).map((text) => withPropertyNames([suite], text));
   const brief = layout.verbose ? explanation : withoutName(explanation, propertyNameIn(suite, property));
@@ -94,7 +96,7 @@ function explanationLines({ violation, suite, isPreexisting }: Found, layout: La
     if (shrinkExecutions > 0) texts.push(`${describeShrinking(violation)}, in ${cost}.`);
   }
   if (shrinkStoppedBy !== undefined) texts.push(SHRINKING_STOPPED[shrinkStoppedBy]);
-  return texts.map((text) => layout.paragraph(text, "    "));
+  return texts;
 }
 
 function storyLines({ story = [] }: ViolationRow, { verbose }: Layout): string[] {
