@@ -10,7 +10,7 @@ import { namesOf, type RemarkFields, readRemarks, type WordedRemark } from "./re
 export const BRIEF = { lines: 6, length: 100, prefixLength: 30, names: 3 } as const;
 
 /** The bounds of a verbose report. The result file has all sentences in full. */
-export const FULL = { lines: 60, length: 500 } as const;
+const FULL = { lines: 60, length: 500 } as const;
 
 /** A suite or its result. */
 interface RemarkedSuite {

@@ -88,10 +88,12 @@ function errorSections({ faults, suites }: CampaignResult, layout: Layout, comma
   const count = (errors: Errors) => countErrors(suites[0] ?? {}, errors.length);
   const section = (errors: Errors, most: number, heading: string) => {
     if (errors.length === 0) return "";
-    const lines = errors.slice(0, most).flatMap(({ suite, run, attempt, seed, message, replay }) => {
+    const lines = errors.slice(0, most).flatMap(({ suite, run, attempt, seed, message, replay }, i) => {
       const seedText = layout.verbose && run !== null ? `, scenario seed ${seed}` : "";
       const where = isVerification({ suites }) ? "" : `, ${describeRun({ run, attempt }, layout.verbose)}${seedText}`;
-      return [...outputLines(`${suite}${where}: ${message}`.split("\n"), layout), ...commandLines(replay)];
+      // Several errors mostly have the same stack.
+      const text = `${suite}${where}: ${message}`.split("\n").slice(0, i === 0 || layout.verbose ? undefined : 2);
+      return [...outputLines(text, layout), ...commandLines(replay)];
     });
     return [layout.item(layout.paint.doubtful("?"), heading), ...lines].join("\n");
   };

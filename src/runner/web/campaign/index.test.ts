@@ -48,7 +48,7 @@ describe("the campaign page", () => {
 
   test("counts the runs of files, as the terminal does", () => {
     const page = render(sampleCampaign([sampleSuite({ runs: 250, corpus: 6 })]));
-    expect(page).toContain("Holds <small>in 256 runs");
+    expect(page).toContain("Holds <small>in all 256 runs");
     expect(textOf(page, "suites")).toContain("holds 256 6");
   });
 
