@@ -14,6 +14,7 @@ import { NAME_LENGTH_MAX } from "./properties.ts";
 const VIOLATIONS_MAX = 20;
 const STORIES_MAX = 3;
 const SENTENCES_MAX = 4;
+const SENTENCE_LENGTH_MAX = 400;
 /** The paragraphs of a violation that comes too late for a story. */
 const LATE_MAX = { paragraphs: 2, length: 180 };
 const STORY_LINES_MAX = 40;
@@ -85,7 +86,9 @@ function explanationsOf({ violation, suite, isPreexisting }: Found, layout: Layo
   const brief = layout.verbose ? explanation : withoutName(explanation, propertyNameIn(suite, property));
   const texts = [
     ...(brief === "" ? [] : [brief]),
-    ...(layout.verbose ? sentences : sentences.slice(0, SENTENCES_MAX)),
+    ...(layout.verbose
+      ? sentences
+      : sentences.slice(0, SENTENCES_MAX).map((text) => truncate(text, SENTENCE_LENGTH_MAX))),
     ...(comparison === undefined ? [] : [`${isPreexisting ? "" : "Counted as new. "}${comparison}`]),
   ];
   if (layout.verbose) {
