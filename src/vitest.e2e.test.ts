@@ -216,6 +216,7 @@ test("a job sets the seed and the size of its tests", () => {
   expect(plain).toContain('SEATRIAL_RUNS: expected an integer from 1, not "many"');
   const nightly = job({ SEATRIAL_SEED: "9", SEATRIAL_RUNS: "7", SEATRIAL_PROFILE: "ci" });
   expect(nightly).toMatch(/pinned.*seed 9\b/);
-  expect(nightly).toMatch(/profile ci\b/);
-  expect(nightly).toMatch(/sized: HOLDS for 7 /);
+  const failure = /Saved as: (.*pinned.*)/.exec(nightly)![1]!;
+  expect(JSON.parse(project.read(failure)).origin).toMatchObject({ seed: 9, profile: "ci" });
+  expect(nightly).toMatch(/sized: HOLDS in all 7 runs /);
 });

@@ -56,8 +56,8 @@ describe.skipIf(!HAS_GO)("the Go examples", () => {
     const simulation = fileURLToPath(new URL("../examples/go/operator/simulation.ts", import.meta.url));
     const options = ["--seed", "1", "--runs", "2", "--workers", "1", "--no-shrink", "--reports", reports.path];
     vi.stubEnv("BUG", "stale");
-    expect((await seatrial(["run", simulation, ...options])).stdout).toMatch(/VIOLATED[\s\S]*laggingCache 1 of/);
+    expect((await seatrial(["run", simulation, ...options])).stdout).toMatch(/laggingCache\s1\sof.*Verdict: VIOLATED/s);
     vi.stubEnv("READ_YOUR_WRITES", "yes");
-    expect((await seatrial(["run", simulation, ...options])).stdout).toMatch(/HOLDS[\s\S]*laggingCache 1 of/);
+    expect((await seatrial(["run", simulation, ...options])).stdout).toMatch(/laggingCache\s1\sof.*Verdict: HOLDS/s);
   });
 });

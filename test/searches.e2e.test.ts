@@ -97,17 +97,22 @@ describe.each(SEARCHES)("%s", (search) => {
   });
 
   test("replays what the log names", async () => {
-    const { suite, stdout } = await campaign(search, broken);
+    const { suite, stdout, file } = await campaign(search, broken);
     const commands = [split(suite.violations[0]!.replay!.replace(/^.*? replay /, ""))];
     // `verify` has no seed, and its log names no run.
     if (!isOfVerify) {
-      const [, run, attempt] = new RegExp(`${property} .* run (\\d+)(?: \\((.*)\\))?`).exec(stdout)!;
+      const heading = new RegExp(`✗ ${search}: never negative.* run (\\d+)(?: \\((.*)\\))?`);
+      const [, run] = heading.exec(stdout)!;
       commands.push([...COMMON, "--suite", search, "--seed", "1", "--run", run!]);
+      // Only a verbose report names the attempt.
+      const [, sameRun, attempt] = heading.exec((await inProcess(["report", file, "--verbose"], broken.top)).stdout)!;
+      expect([sameRun, attempt !== undefined]).toEqual([run, suite.violations[0]!.attempt !== undefined]);
       if (attempt !== undefined) commands.push([...commands[1]!, "--attempt", attempt]);
     }
     for (const args of commands) {
       const replayed = await inProcess(["replay", ...args], broken.top);
-      expect(replayed).toMatchObject({ status: 1, stdout: expect.stringContaining(property) });
+      expect(replayed).toMatchObject({ status: 1, stdout: expect.stringContaining("✗ never negative") });
+      expect(replayed.stdout).toContain(`${search} (your code), replay of`);
     }
   });
 
@@ -163,7 +168,7 @@ describe.each(SEARCHES)("%s", (search) => {
     mutant ??= /stock-\S+(?=.*items >= 0)/.exec((await mutate("--list")).stdout)![0];
     const size = isOfVerify ? ["--bounds", "requests=3"] : ["--runs", "10"];
     const { status, stdout } = await mutate(...size, "--mutant", mutant, "--min-score", "100", "--no-shrink");
-    expect([status, stdout]).toEqual([0, expect.stringMatching(/Killed by a property +1/)]);
+    expect([status, stdout]).toEqual([0, expect.stringContaining("✓ never negative: killed 1 mutant")]);
   });
 
   test("has the verdict of the command in vitest", async () => {
@@ -284,7 +289,7 @@ test("a mutant repeats only the component runs that reach it, under their addres
   const args = ["mutate", "component-runs", ...COMMON, "--seed", "1", "--runs", "10", "--no-shrink"];
   const { stdout: list } = await inProcess([...args, "--list"], project.top);
   const [bug, equivalent] = [/stock-\S+(?=.*items >= 0)/, /stock-\S+(?=.*items <= 9)/].map((id) => id.exec(list)![0]);
-  const { stdout } = await inProcess([...args, "--mutant", bug!, equivalent!], project.top);
+  const { stdout } = await inProcess([...args, "--verbose", "--mutant", bug!, equivalent!], project.top);
   const { run, attempt, occurrences } = (await campaign("component-runs", broken)).suite.violations[0]!;
   expect(stdout).toContain(`no difference (${occurrences} runs that reach it)`);
   const saved = JSON.parse(readFileSync(project.at(`reports/mutation/${bug}.json`), "utf8"));

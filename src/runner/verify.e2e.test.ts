@@ -8,7 +8,7 @@ import { baseOf, search, suiteOf } from "../engine/explorer/testdata/search.ts";
 import type { Bounds, Search } from "../engine/explorer/types.ts";
 import { nextSearch, planSearches } from "../engine/harness/campaign/search-plan.ts";
 import type { AnySuite } from "../engine/harness/suite/suite.ts";
-import { renderText } from "../engine/reporters/text.ts";
+import { NO_COLORS, renderText } from "../engine/reporters/text.ts";
 import { runSearch } from "../engine/searches/exhaustive-search.ts";
 import { verifyInTest } from "./test-run.ts";
 
@@ -104,7 +104,10 @@ test("without bounds, runs follow even a search that no bound has cut", async ()
     expect.objectContaining({ end: "complete", cutBy: [] }),
   );
   expect(result.violations).toMatchObject([{ replay: expect.stringContaining("replay") }]);
-  expect(renderText(result)).toMatch(/searches and \d+ generated run[\s\S]*violated once, first in run \d/);
+  expect(renderText(result)).toMatch(/✗ p .*violated in run \d/);
+  expect(renderText(result, NO_COLORS, { verbose: true })).toMatch(
+    /searches and \d+ generated run[\s\S]*violated once, first in run \d/,
+  );
 });
 
 test("a run without a verdict does not show that the system converges", () => {

@@ -27,7 +27,7 @@ describe.each(["package", "checkout"])("with the %s", (kind) => {
 
   test("a failure of a state machine replays exactly, and gets a page", () => {
     const args = ["replay", "failures/counter.json", "--suites", "counter.simulation.ts"];
-    const replayed = seatrial(...args, "--html", "run.html");
+    const replayed = seatrial(...args, "--html", "run.html", "--verbose");
     expect(replayed).toEqual(ending(1, "hash 8e6a6d1a4482edca"));
     expect(replayed.output).toContain("run.html");
     expect(project.read("run.html")).toContain("at most three");
@@ -49,14 +49,14 @@ describe.each(["package", "checkout"])("with the %s", (kind) => {
   if (kind === "checkout") return;
 
   test("a simulation of a program finds its violation, and its failure file replays exactly", () => {
-    expect(seatrial("run", "visits.simulation.mjs", "--runs", "10", ...QUICK)).toEqual(ending(1, "visits/at-most-two"));
-    expect(seatrial("replay", "failures/visits.json", "--suites", "visits.simulation.mjs")).toEqual(
+    expect(seatrial("run", "visits.simulation.mjs", "--runs", "10", ...QUICK)).toEqual(ending(1, "✗ at most two"));
+    expect(seatrial("replay", "failures/visits.json", "--suites", "visits.simulation.mjs", "--verbose")).toEqual(
       ending(1, "hash 1905c4037ee06ca5"),
     );
   });
 
   test("a result opens", () => {
-    expect(seatrial("report", "result.json").output).toContain("158fa040c95b30b3");
+    expect(seatrial("report", "result.json", "--verbose").output).toContain("Hash of all runs: 158fa040c95b30b3");
   });
 
   test("`check` reads seatrial.expect, and accepts what the baseline has", () => {

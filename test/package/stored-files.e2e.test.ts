@@ -40,7 +40,7 @@ test.each([
   ["a simulation in YAML", "043153c9/failures/table.json"],
 ])("the failure file of %s replays exactly: %s", (_, args) => {
   const { traceHash } = readJson(args.split(" ")[0]!);
-  expect(seatrial(`replay ${args}`)).toEqual(ending(1, `hash ${traceHash}`));
+  expect(seatrial(`replay ${args} --verbose`)).toEqual(ending(1, `hash ${traceHash}`));
 });
 
 test.each([
@@ -48,16 +48,16 @@ test.each([
   ["b762459c/script.yaml", "b762459c/failures/script.json"],
   ["043153c9/saved.yaml", "043153c9/failures/sale.json"],
 ])("the saved regression test %s finds its module, and still fails", (file, failure) => {
-  expect(seatrial(`replay ${file}`)).toEqual(ending(1, `hash ${readJson(failure).traceHash}`));
+  expect(seatrial(`replay ${file} --verbose`)).toEqual(ending(1, `hash ${readJson(failure).traceHash}`));
 });
 
 test.each(["0d0f7a5e", "b762459c"])("%s's failure of a built-in seeded bug violates the same property", (release) => {
-  expect(seatrial(`replay ${release}/failures/B01.json`)).toEqual(ending(1, "VIOLATED raft/election-safety"));
+  expect(seatrial(`replay ${release}/failures/B01.json`)).toEqual(ending(1, "✗ raft/election-safety"));
 });
 
 test("the failure file of a seeded bug replays, although the bug edits a folder that is now renamed", () => {
   const replayed = seatrial("replay 043153c9/failures/U04.json");
-  expect(replayed).toEqual(ending(1, "VIOLATED raft/votes-are-answered"));
+  expect(replayed).toEqual(ending(1, "✗ raft/votes-are-answered"));
   expect(replayed.output).toContain("The edit applies.");
 });
 
@@ -89,7 +89,7 @@ test.each([
   ["b762459c/part-1.json b762459c/part-2.json --exit-code", "50c662858518b11d"],
   ["043153c9/part-1.json 043153c9/part-2.json --exit-code", "2a493a1118440057"],
 ])("`report %s` shows the hash of the whole campaign", (args, hash) => {
-  expect(seatrial(`report ${args}`)).toEqual(ending(0, hash));
+  expect(seatrial(`report ${args} --verbose`)).toEqual(ending(0, `Hash of all runs: ${hash}`));
 });
 
 test("the scenarios of a search corpus all run, and its file stays as it is", () => {
@@ -129,5 +129,5 @@ test.each([
   ["b762459c", "HOLDS"],
   ["043153c9", "hash 461de47b83b04655"],
 ])("%s's recording of `serve` replays", (release, text) => {
-  expect(seatrial(`replay ${release}/served.json`)).toEqual(ending(0, text));
+  expect(seatrial(`replay ${release}/served.json --verbose`)).toEqual(ending(0, text));
 });
