@@ -103,7 +103,7 @@ const OMISSIONS = [
   ["lone-partition", "lists partition, which", "", true],
   ["none-stays-down", "lets processes stay down, but none did", "", true],
   ["always-exempt", "every run was exempt", "without liveness", false],
-  ["unreached", "unreached/twice", "", true],
+  ["unreached", '"twice"', "", true],
   ["no-writes", "had nothing to check", "", true],
   ["failing-server", "no request succeeded", "without a successful request", false],
   ["failing-writes", "no write succeeded", "without a successful write", false],
@@ -112,6 +112,16 @@ const OMISSIONS = [
 
 describe.each(Object.entries(ENTRY_POINTS))("%s", (entry, enter) => {
   const isReplay = entry === "replay";
+  const isCampaign = !isReplay && entry !== "assertScenario";
+  // Four runs are far below the default of a test. The verdict then gives its size, which implies missing searches.
+  const isShort = entry === "vitest" || entry === "mustHold";
+  const size = "(under 1 % of a full test)";
+  /** The rows for which the verdict line of a campaign has words of its own. */
+  const plainLimits: Record<string, string> = {
+    "search/attempted": isShort ? size : "with only some of its searches",
+    "search/in-time": "with an exhaustive search unfinished",
+    "property/can-fail": 'with "corrupt" never failing',
+  };
 
   async function expectOutcome(name: string, context: TestContext, passes: boolean, words: string) {
     const outcome = await enter(suiteNamed(SUITES, name), context);
@@ -125,13 +135,16 @@ describe.each(Object.entries(ENTRY_POINTS))("%s", (entry, enter) => {
     const passes = row.unmet === "extent" || (isReplay && row.sizeMin !== "part");
     const reason = row.reason?.("corrupt", isReplay || entry === "verify" ? 1 : RUNS) ?? "corrupt";
     const limit = isReplay && !row.isOfEveryRun ? "" : (row.without?.(["corrupt"])[0] ?? row.with?.(["corrupt"]));
-    await expectOutcome(id.replace("/", "-"), context, passes, passes ? limit! : reason);
+    const words = (isCampaign && plainLimits[id]) || limit!;
+    await expectOutcome(id.replace("/", "-"), context, passes, passes ? words : reason);
   });
 
   const omissions = OMISSIONS.filter(([, , , isOfVerify]) => isOfVerify || entry !== "verify");
-  test.for(omissions)("notices the omission of %s", ([name, reason, limit], context) =>
-    expectOutcome(name, context, isReplay, isReplay ? limit : reason),
-  );
+  test.for(omissions)("notices the omission of %s", ([name, reason, limit], context) => {
+    // `assertScenario` names a property by its id.
+    const words = isCampaign ? reason : reason.replace(/^"(.*)"$/, `${name}/$1`);
+    return expectOutcome(name, context, isReplay, isReplay ? limit : words);
+  });
 
   if (!isReplay)
     test("says that there were no faults", (context) =>
@@ -141,7 +154,9 @@ describe.each(Object.entries(ENTRY_POINTS))("%s", (entry, enter) => {
         true,
         entry === "verify" || entry === "assertScenario"
           ? "without faults"
-          : "without walks or screened runs or faults",
+          : isShort
+            ? `${size}, without faults`
+            : "without faults, with only some of its searches",
       ));
 });
 

@@ -56,7 +56,7 @@ describe.skipIf(!HAS_GO)("a Go project", { timeout: 900_000 }, () => {
 
   test("saves a regression that go test runs, and that holds once the role is fixed", () => {
     const violated = campaign("--runs 1");
-    expect(violated.text).toMatch(/no-forbidden-request .* Replay: seatrial replay/);
+    expect(violated.text).toMatch(/✗ no-forbidden-request\b.* Replay: seatrial replay/);
     // The command has the scenario inline, and would exceed this length with the manifests.
     expect(/seatrial replay .*/.exec(violated.stdout)![0].length).toBeLessThan(1000);
     const [failure] = readdirSync(join(project, "reports/failures"));
@@ -72,10 +72,10 @@ describe.skipIf(!HAS_GO)("a Go project", { timeout: 900_000 }, () => {
     edit("install.yaml", "[list]", "[list, patch]");
     expect(run("go test ./scenarios/...").status).toBe(0);
     // The first run has no fault, so it alone would leave the verdict undecided.
-    const fixed = campaign("--runs 2");
+    const fixed = campaign("--runs 2 --verbose");
     expect(fixed).toMatchObject({
       status: 0,
-      text: expect.stringMatching(/2 corpus files .* Earlier failures that now hold/),
+      text: expect.stringMatching(/2 corpus files.* Earlier failures that now hold/),
     });
   });
 
@@ -92,8 +92,8 @@ describe.skipIf(!HAS_GO)("a Go project", { timeout: 900_000 }, () => {
 
   test("gets one entry for the panics of one line", () => {
     edit("seatrial.yaml", "gives-up", "panic");
-    expect(campaign("--runs 7 --no-corpus").text.match(/no-panic violated \w+ \w+/g)).toEqual([
-      "no-panic violated 2 times",
+    expect(campaign("--runs 7 --no-corpus --verbose").text.match(/✗ no-panic.*? violated \w+ \w+/g)).toEqual([
+      expect.stringMatching(/violated 2 times$/),
     ]);
   });
 
@@ -105,7 +105,7 @@ describe.skipIf(!HAS_GO)("a Go project", { timeout: 900_000 }, () => {
       `import { always } from "seatrial";\nexport const properties = [${property}];`,
     );
     const { text } = campaign("--runs 1 --no-corpus --verbose");
-    expect(text).toContain("lamps/no-lamp-is-seen violated");
+    expect(text).toContain("✗ no lamp is seen (code.mjs:2), violated");
     expect(text).toContain("spends most of its time in crypto/sha256.Sum256, called at example.com/lamps/main.go:34");
   });
 });
