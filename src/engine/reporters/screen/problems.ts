@@ -14,6 +14,8 @@ import { type Layout, type NextStep, stepLine } from "./layout.ts";
 type Errors = CampaignResult["faults"];
 
 const PROBLEMS_MAX = 8;
+/** The maximum number of problems whose undecided runs are listed. */
+const EXPLAINED_MAX = 3;
 /** The maximum number of reasons for undecided runs, and of errors, that are listed individually. */
 const EXAMPLES_MAX = 4;
 /** The maximum size of a stack or of a program's output, in a report that is not verbose. */
@@ -31,13 +33,16 @@ export function problemSections(result: CampaignResult, layout: Layout, next: Ne
   };
   // The section about errors counts them itself.
   const problems = problemsOf(result).filter(({ kind }) => kind !== "errors");
+  let explained = 0;
   const lines = layout.list(problems, PROBLEMS_MAX, "reason", (problem, i) => {
     const { suite, message, remedy } = problem;
     const prefix = suite !== null && (result.plannedSuites ?? result.suites).length > 1 ? `${suite}: ` : "";
+    const runs = undecidedRunsOf(problem, result);
+    const isExplained = runs.length > 0 && (layout.verbose || explained++ < EXPLAINED_MAX);
     const isLastOfRemedy = problems[i + 1]?.remedy !== remedy;
     return [
       layout.item(layout.paint.doubtful("?"), prefix + withPropertyNames(result.suites, message)),
-      ...undecidedLines(undecidedRunsOf(problem, result), result, layout, commandLines),
+      ...(isExplained ? undecidedLines(runs, result, layout, commandLines) : []),
       ...(remedy !== undefined && isLastOfRemedy ? [layout.paragraph(remedy, "    ")] : []),
     ];
   });
