@@ -3,8 +3,8 @@ import type { Pod } from "../../../models/machinery/kinds/index.ts";
 import { describeMismatch } from "../../../src/engine/checkers/mismatch.ts";
 import { conditionOf, isReady, microsOf } from "../../cluster/objects.ts";
 
-/** The pod counts in a workload's status, by field name, such as `readyReplicas`. */
-export type Counts = Readonly<Record<string, number>>;
+/** The pod counts in a workload's status, by field name, such as `readyReplicas`. An unknown count is undefined. */
+export type Counts = Readonly<Record<string, number | undefined>>;
 
 /** A wall-clock time so late that every ready pod is available by then. */
 export const END_OF_TIME: Micros = Number.POSITIVE_INFINITY;
@@ -35,11 +35,11 @@ export function sum<T>(values: readonly T[], numberOf: (value: T) => number | un
 
 /**
  * Describes the first wrong count in a status, as in "it has the wrong status.replicas: expected 3, got 2", or returns
- * null if all are right. A missing field counts as 0.
+ * null if all are right. A missing field counts as 0, and the field of an unknown count must be missing.
  */
 export function wrongCount(status: object | undefined, right: Counts): string | null {
   for (const [field, number] of Object.entries(right)) {
-    const told = (status as Counts | undefined)?.[field] ?? 0;
+    const told = (status as Counts | undefined)?.[field] ?? (number === undefined ? undefined : 0);
     if (told !== number) return `it has the wrong ${describeMismatch(`status.${field}`, number, told)}`;
   }
   return null;

@@ -145,6 +145,8 @@ export function isUnused(set: ReplicaSet): boolean {
 
 export function deploymentCounts(deployment: Deployment, sets: readonly ReplicaSet[]): Counts {
   const availableReplicas = sum(sets, ({ status }) => status?.availableReplicas);
+  // The field is optional, and "the total number of terminating pods" is unknown if a synced set does not report its own.
+  const isUnknown = sets.some(({ status }) => status?.observedGeneration && status.terminatingReplicas === undefined);
   return {
     observedGeneration: deployment.metadata.generation ?? 0,
     replicas: sum(sets, ({ status }) => status?.replicas),
@@ -152,7 +154,7 @@ export function deploymentCounts(deployment: Deployment, sets: readonly ReplicaS
     readyReplicas: sum(sets, ({ status }) => status?.readyReplicas),
     availableReplicas,
     unavailableReplicas: Math.max(0, sum(sets, sizeOf) - availableReplicas),
-    terminatingReplicas: sum(sets, ({ status }) => status?.terminatingReplicas),
+    terminatingReplicas: isUnknown ? undefined : sum(sets, ({ status }) => status?.terminatingReplicas),
   };
 }
 

@@ -91,3 +91,9 @@ test("a claim is not updated if its owners are right", () => {
     "updates claim data-web-0 without changing its owners",
   );
 });
+
+test("a claim needs no labels if its template has none, and the selector has only expressions", () => {
+  const selector = { matchExpressions: [{ key: "app", operator: "Exists" }] };
+  const bare = objectOf("PersistentVolumeClaim", "data-web-0");
+  expect(story({ volumeClaimTemplates, selector }).creates(bare).violated).toBeNull();
+});

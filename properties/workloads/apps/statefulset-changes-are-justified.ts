@@ -185,7 +185,7 @@ function ofNewOwners(sync: Sync<StatefulSet>, { metadata }: KubeObject, { view }
 
 function ofClaim(sync: Sync<StatefulSet>, claim: PersistentVolumeClaim, isNew: boolean, view: View): string | null {
   const { owner: set } = sync;
-  const { name, labels } = claim.metadata;
+  const { name, labels = {} } = claim.metadata;
   const ordinal = Number(name.slice(name.lastIndexOf("-") + 1));
   if (!isNew) return hasWrongOwner(sync, claim, ordinal) ? `gives claim ${name} an owner against its policy` : null;
   if (!ordinalsOf(set).includes(ordinal) || !claimNames(set, `${set.metadata.name}-${ordinal}`).includes(name))

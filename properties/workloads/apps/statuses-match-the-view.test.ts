@@ -105,3 +105,30 @@ test("a rollout reports the ReplicaFailure of any of its sets", () => {
     "writes a status that contradicts its view: ReplicaFailure is missing, but its sets report FailedCreate",
   );
 });
+
+test("a Deployment sums the terminating pods only if each synced set reports them", () => {
+  const reporting = (set: Loose, terminatingReplicas?: number) => ({
+    ...set,
+    status: { ...set.status, terminatingReplicas },
+  });
+  const written = (ofNewSet: number | undefined, terminatingReplicas: number | undefined) => {
+    const counts = { observedGeneration: 1, replicas: 3, updatedReplicas: 3, readyReplicas: 3, availableReplicas: 3 };
+    const sets = [reporting(webSet(1, 0), 1), reporting(webSet(2, 3), ofNewSet)];
+    const status = { ...counts, terminatingReplicas, ...available("True") };
+    return new SyncStory(statusesMatchTheView, web("Deployment"), sets).updates(web("Deployment", {}, { status }))
+      .violated;
+  };
+  expect(written(0, 1)).toBeNull();
+  expect(written(0, undefined)).toMatch("status.terminatingReplicas: expected 1, got 0");
+  expect(written(undefined, undefined)).toBeNull();
+  expect(written(undefined, 1)).toMatch("status.terminatingReplicas: expected nothing, got 1");
+});
+
+test("a DaemonSet that waits for its pods keeps the observed generation of the set that it has read again", () => {
+  const counts = { desiredNumberScheduled: 1, numberUnavailable: 1 };
+  const set = (status: Loose) => web("DaemonSet", {}, { status });
+  const story = () =>
+    new SyncStory(statusesMatchTheView, set({ observedGeneration: 1 }), [webRevision("DaemonSet", 2), node(0)]);
+  expect(story().gets(set({})).updates(set(counts)).violated).toBeNull();
+  expect(story().updates(set(counts)).violated).toMatch("status.observedGeneration: expected 1, got 0");
+});

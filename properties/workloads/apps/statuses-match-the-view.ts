@@ -1,6 +1,6 @@
 import type { ApiRequest } from "../../../models/machinery/api.ts";
 import type { DaemonSet, Deployment, Pod, ReplicaSet, StatefulSet } from "../../../models/machinery/kinds/index.ts";
-import { isNamespaceTerminating, isNotFound, isSuccess } from "../../../models/machinery/status.ts";
+import { isNamespaceTerminating, isNotFound, isSuccess, objectOf } from "../../../models/machinery/status.ts";
 import { describeMismatch } from "../../../src/engine/checkers/mismatch.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { conditionOf, isDeleting, isTrue, same } from "../../cluster/objects.ts";
@@ -161,8 +161,11 @@ function ofStatefulSet(sync: Sync<StatefulSet>, request: ApiRequest, { wall }: M
 function ofDaemonSet(placements: Placements, sync: Sync<DaemonSet>, request: ApiRequest, { wall }: Moment) {
   const { owner: set } = sync;
   const { status } = updatedBy<DaemonSet>(request, "daemonsets")!;
+  // A write that has failed is repeated on the live object.
+  const read = sync.exchanges.findLast((one) => one.request.verb === "get" && one.request.resource === "daemonsets");
+  const bases = [set, objectOf<DaemonSet>(read?.response ?? null) ?? set];
   if ((status?.collisionCount ?? 0) > (set.status?.collisionCount ?? 0)) return null;
-  const isWaiting = status?.observedGeneration === set.status?.observedGeneration;
+  const isWaiting = bases.some((base) => status?.observedGeneration === base.status?.observedGeneration);
   return wrongCount(status, {
     ...daemonSetCounts(set, placements, updateRevisionIn(sync), wall),
     ...(isWaiting ? {} : { observedGeneration: set.metadata.generation ?? 0 }),

@@ -153,7 +153,11 @@ function whyStillHeld(
   const removed = (owner.metadata.finalizers ?? []).filter((one) => patch.finalizers?.includes(one) !== true);
   const foreign = removed.find((one) => one !== ORPHAN && one !== FOREGROUND);
   if (foreign !== undefined) return `removes the finalizer ${foreign} of ${nameOf(owner)}`;
-  const dependents = unchangedDependents(session, sync.view, uidOf(owner));
+  // A reference from another namespace "is treated as absent" (kubernetes concepts, Garbage Collection).
+  const { namespace } = owner.metadata;
+  const dependents = unchangedDependents(session, sync.view, uidOf(owner)).filter(
+    ({ metadata }) => !namespace || metadata.namespace === namespace,
+  );
   const isInCycle = (one: KubeObject) => [sync.view, session.view].some((view) => waitsFor(view, one, uidOf(owner)));
   const left = dependents.find((one) => removed.includes(ORPHAN) || (blocks(one, uidOf(owner)) && !isInCycle(one)));
   if (left === undefined || removed.length === 0) return null;

@@ -64,6 +64,13 @@ describe("collection-follows-policy", () => {
     expect(ends(true)).toMatch(/which still has the dependent ConfigMap default\/dependent/);
   });
 
+  test("it need not wait for an object of another namespace, whose reference is invalid", () => {
+    const run = story(withMeta(dependent(true), { namespace: "other" }), deleting(owner, "foregroundDeletion"));
+    const { uid, resourceVersion } = run.cached(owner).metadata;
+    const patch = { metadata: { uid, resourceVersion, finalizers: [] } };
+    expect(run.asks("get", owner).asks("patch", owner, { patch }).violated).toBeNull();
+  });
+
   test("it may also end if the collector sees a cycle close during its sync", () => {
     const item = deleting(dependent(true), "foregroundDeletion");
     const waiting = deleting(owner, "foregroundDeletion");
