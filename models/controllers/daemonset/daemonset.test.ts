@@ -436,3 +436,20 @@ test("a pod that is being deleted is replaced as soon as it has ended", () => {
   harness.settle();
   expect(harness.api.list("pods")).toHaveLength(2);
 });
+
+test("a status that is written again keeps the conditions and the collisions of the live set", () => {
+  const harness = createHarness(1);
+  harness.deliver();
+  const live = { collisionCount: 2, conditions: [{ type: "Audited", status: "True" }] };
+  harness.api.edit<DaemonSet>("daemonsets", KEY, (set) => ({ ...set, status: live }) as unknown as DaemonSet);
+  harness.run(KEY);
+  expect(current(harness).status).toMatchObject({ ...live, desiredNumberScheduled: 1, observedGeneration: 1 });
+});
+
+test("a successor in a list waits until the cache shows the pods of its predecessor", () => {
+  const harness = createHarness(1);
+  harness.deliver();
+  harness.run(KEY);
+  harness.show(withMeta(current(harness), { uid: "successor" }));
+  expect(harness.sync(KEY)).toEqual({ kind: "retry", error: "the cache of pods is older than the last write" });
+});

@@ -41,7 +41,8 @@ function setChanged(turn: DaemonSetTurn, { type, key, old, object }: InformerEve
     const uid = (old ?? object).metadata.uid ?? "";
     turn.state = {
       expectations: forgetExpectations(expectations, key),
-      writes: withoutWrites(writes, key, uid),
+      // updateDaemonset mixes up its two arguments, so a successor in a list still waits for the earlier set's writes.
+      writes: withoutWrites(writes, key, object.metadata.uid),
       backoffs: withoutSet(backoffs, uid),
     };
   }

@@ -50,6 +50,15 @@ export function statusOf(
   };
 }
 
+/** Returns the counts of a status, with the other fields of the DaemonSet as it was read again (storeDaemonSetStatus). */
+export function rebased(status: DaemonSetStatus, live: DaemonSet, keepsGeneration: boolean): DaemonSetStatus {
+  const { collisionCount, conditions, observedGeneration } = live.status ?? {};
+  const fields = { ...status, collisionCount, conditions, ...(keepsGeneration && { observedGeneration }) };
+  return Object.fromEntries(
+    Object.entries(fields).filter(([, value]) => value !== undefined),
+  ) as unknown as DaemonSetStatus;
+}
+
 /**
  * Whether the new status equals the stored one, so that no write is needed (daemon_controller.go,
  * storeDaemonSetStatus).

@@ -8,7 +8,7 @@ import {
   lowerCreations,
   setExpectations,
 } from "../../machinery/client/expectations.ts";
-import type { ControllerRevision, DaemonSet, Node, Pod } from "../../machinery/kinds/index.ts";
+import type { ControllerRevision, DaemonSet, DaemonSetStatus, Node, Pod } from "../../machinery/kinds/index.ts";
 import { isControlledBy, isDeleting, keyOf } from "../../machinery/meta.ts";
 import { matchesLabels, selectorOf } from "../../machinery/selectors.ts";
 import { isNamespaceTerminating, isNotFound } from "../../machinery/status.ts";
@@ -18,13 +18,13 @@ import { type Claim, claimAnswered, claimOf, claimRequest } from "../shared/clai
 import { deleteRevision, sortRevisions } from "../shared/history.ts";
 import { ownOrOrphans } from "../shared/owners.ts";
 import { createPod, deletePod, podFromTemplate } from "../shared/pod-control.ts";
-import { type StatusWrite, statusAnswered, statusRequest, statusWrite } from "../shared/status-write.ts";
+import { statusAnswered, statusRequest, statusWrite } from "../shared/status-write.ts";
 import { awaitOwnWrites, wrote, wroteClaimed } from "../shared/writes.ts";
 import { daemonTolerations, pinnedTo } from "./nodes.ts";
 import { note } from "./notes.ts";
 import { isRollingUpdate, planNodes, planUpdate } from "./plan.ts";
 import { findRevision, HASH_LABEL, revisionAnswered } from "./revision.ts";
-import { isSteady, statusOf } from "./status.ts";
+import { isSteady, rebased, statusOf } from "./status.ts";
 import type { DaemonSetOutcome, DaemonSetTask, DaemonSetTurn, NodePlan, Phase, Sight, Subject } from "./types.ts";
 
 type Task<K extends DaemonSetTask["kind"]> = Extract<DaemonSetTask, { readonly kind: K }>;
@@ -285,27 +285,30 @@ function writeStatus(turn: DaemonSetTurn, sight: Sight, error: string, observesG
   const status = statusOf(lookAgain(turn, sight), nodesOf(turn, sight), turn.wall, observesGeneration);
   const isAwaited = status.numberReady !== (status.numberAvailable ?? 0);
   if (isSteady(set, status)) return finish(turn, set, error, isAwaited);
-  return writeNext(statusWrite(set, status), error, isAwaited);
+  const write = statusWrite(set, status);
+  return writeNext({ kind: "status", write, error, isAwaited, ...(!observesGeneration && { keepsGeneration: true }) });
 }
 
-function writeNext(write: StatusWrite<DaemonSet>, error: string, isAwaited: boolean): DaemonSetOutcome {
-  return { kind: "call", request: statusRequest(write), task: { kind: "status", write, error, isAwaited } };
+function writeNext(task: Task<"status">): DaemonSetOutcome {
+  return { kind: "call", request: statusRequest(task.write), task };
 }
 
 function statusTold(turn: DaemonSetTurn, task: Task<"status">, response: ApiResponse | null): DaemonSetOutcome {
   const { write, error, isAwaited } = task;
   const next = statusAnswered(write, response);
   switch (next.kind) {
-    case "next":
+    case "next": {
       turn.note(note.statusRetried);
-      return writeNext(next.write, error, isAwaited);
+      const status = rebased(write.status as DaemonSetStatus, next.write.object, task.keepsGeneration === true);
+      return writeNext({ ...task, write: { ...next.write, status } });
+    }
     case "failed":
       turn.note(note.statusFailed);
       return retry(error === "" ? next.error : error);
     case "written":
       turn.note(note.statusWritten);
       wrote(turn, write.object, response);
-      return finish(turn, write.object, error, isAwaited);
+      return finish(turn, write.first ?? write.object, error, isAwaited);
     default:
       return unreachable(next);
   }

@@ -109,6 +109,8 @@ export type DaemonSetTask =
       readonly write: StatusWrite<DaemonSet>;
       readonly error: string;
       readonly isAwaited: boolean;
+      /** Set if the sync waits for its expectations, and so leaves `observedGeneration` as it is. */
+      readonly keepsGeneration?: true;
     };
 
 export type DaemonSetTurn = ControllerTurn<DaemonSetState, DaemonSetConfig>;

@@ -1,7 +1,7 @@
 import { unreachable } from "../../kernel/index.ts";
 import type { ApiResponse } from "../../machinery/api.ts";
 import type { Deployment, ReplicaSet } from "../../machinery/kinds/index.ts";
-import { controllerOf, keyFor, withMeta } from "../../machinery/meta.ts";
+import { controllerOf, isDeleting, keyFor, withMeta } from "../../machinery/meta.ts";
 import { isAlreadyExists, isNamespaceTerminating, isNotFound, objectOf } from "../../machinery/status.ts";
 import { errorOf, hasFailed } from "../shared/answers.ts";
 import { cleanupIfComplete } from "./decide.ts";
@@ -31,8 +31,9 @@ export function answerStep(turn: DeploymentTurn, work: Work, response: ApiRespon
     case "revision":
       if (hasFailed(response)) return null;
       // Upstream makes this write while checking whether the Deployment was scaled (isScalingEvent). The rest of the
-      // sync still uses the ReplicaSet as it was read, so it writes the set again and gets a conflict.
-      if (step!.isFirst && work.deployment.spec.paused !== true)
+      // sync still uses the ReplicaSet as it was read, so it writes the set again and gets a conflict. A Deployment
+      // that is paused or being deleted has no such check.
+      if (step!.isFirst && work.deployment.spec.paused !== true && !isDeleting(work.deployment))
         return { ...next, steps: [{ kind: "revision", isFirst: false }, ...rest] };
       return withSet(next, response);
     case "scale":

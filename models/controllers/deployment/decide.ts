@@ -52,7 +52,8 @@ function isScalingEvent({ deployment, sets }: Work): boolean {
 /** Scales the ReplicaSets to a new size of the Deployment (kubernetes pkg/controller/deployment/sync.go, scale). */
 function scaleSteps(turn: DeploymentTurn, { deployment, sets }: Work): readonly DeploymentStep[] {
   const newSet = findNewSet(deployment, sets);
-  const old = oldSets(sets, newSet);
+  // FindActiveOrLatest leaves the old sets sorted with the newest first, which decides the order of the writes.
+  const old = oldSets(sets, newSet).toReversed();
   const only = activeOrLatest(newSet, old);
   const wanted = wantedOf(deployment);
   if (only !== null) return sizeOf(only) === wanted ? [] : [scaleStep({ name: only.metadata.name, size: wanted })];
@@ -62,7 +63,7 @@ function scaleSteps(turn: DeploymentTurn, { deployment, sets }: Work): readonly 
   }
   if (!isRollingUpdate(deployment) || sets.length === 0) return [];
   turn.note(note.proportional);
-  return proportionalScales(deployment, activeSets(sets)).map(scaleStep);
+  return proportionalScales(deployment, activeSets(newSet === null ? old : [...old, newSet])).map(scaleStep);
 }
 
 /**

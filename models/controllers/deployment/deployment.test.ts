@@ -504,3 +504,53 @@ describeWithData("Kubernetes' tables", "kubernetes", (data) => {
     expect(newReplicas(one, row.newReplicaSet, all)).toBe(row.expect.newReplicas);
   });
 });
+
+describe("with two old sets", () => {
+  /** Returns a paused Deployment with the third template, whose old sets have one replica each and these statuses. */
+  function paused(...statuses: readonly object[]): DeploymentHarness {
+    const rollingUpdate = { maxSurge: 0, maxUnavailable: 1 };
+    const harness = createHarness({ replicas: 2, paused: true, strategy: { type: "RollingUpdate", rollingUpdate } });
+    const ownerReferences = [controllerReference(current(harness))];
+    for (const [at, status] of statuses.entries()) {
+      const set = replicaSet(`old-${at}`, { replicas: 1, template: template("web", `old:${at}`) });
+      harness.api.put({ ...withMeta(set, { ownerReferences, labels: { app: "web" } }), status } as ReplicaSet);
+    }
+    harness.settle();
+    return harness;
+  }
+
+  test("terminating pods are summed only if each synced set reports them", () => {
+    const total = (other: object) => current(paused({ terminatingReplicas: 1 }, other)).status!.terminatingReplicas;
+    expect(total({ observedGeneration: 1, terminatingReplicas: 2 })).toBe(3);
+    expect(total({})).toBe(1);
+    expect(total({ observedGeneration: 1 })).toBeUndefined();
+  });
+
+  test("a sum of 0 is written when it becomes known", () => {
+    const harness = paused({ observedGeneration: 1 });
+    expect(current(harness).status).not.toHaveProperty("terminatingReplicas");
+    harness.api.edit<ReplicaSet>("replicasets", "default/old-0", (set) => ({
+      ...set,
+      status: { ...set.status!, terminatingReplicas: 0 },
+    }));
+    harness.settle();
+    expect(current(harness).status!.terminatingReplicas).toBe(0);
+  });
+
+  test("scaling that adds no replica annotates the newest old set first", () => {
+    const written = paused({}, {}).requests.flatMap((one) =>
+      one.verb === "update" && one.resource === "replicasets" ? [one.object.metadata.name] : [],
+    );
+    expect(written).toEqual(["old-1", "old-0"]);
+  });
+});
+
+test("a Deployment that is being deleted updates its new set only once in a sync", () => {
+  const harness = createHarness();
+  harness.settle();
+  const { spec, ...rest } = withMeta(current(harness), { deletionTimestamp: timeOf(harness.wall) });
+  harness.show({ ...rest, spec: { ...spec, minReadySeconds: 5 } } as Deployment);
+  harness.requests.length = 0;
+  harness.run(KEY);
+  expect(harness.requests.filter(({ resource }) => resource === "replicasets")).toHaveLength(1);
+});

@@ -78,6 +78,14 @@ export function terminatingCount(sets: readonly ReplicaSet[]): number {
   return sets.reduce((sum, { status }) => sum + (status?.terminatingReplicas ?? 0), 0);
 }
 
+/**
+ * Whether the number of terminating pods is known. A ReplicaSet that was never synced has none. If a synced one does
+ * not report the number, there is no sum (deployment_util.go, GetTerminatingReplicaCountForReplicaSets).
+ */
+export function isTerminatingCountKnown(sets: readonly ReplicaSet[]): boolean {
+  return sets.every(({ status }) => status?.terminatingReplicas !== undefined || !status?.observedGeneration);
+}
+
 /** The ReplicaSets with more than 0 wanted replicas (controller_utils.go, FilterActiveReplicaSets). */
 export function activeSets(sets: readonly ReplicaSet[]): readonly ReplicaSet[] {
   return sets.filter((set) => sizeOf(set) > 0);
@@ -157,9 +165,9 @@ export function proportionalScales(deployment: Deployment, active: readonly Repl
   const allowed = wanted > 0 ? wanted + maxSurgeOf(deployment) : 0;
   const toAdd = allowed - replicaCount(active);
   // Larger sets come first. Among equal ones, the newer comes first to scale up, the older to scale down.
-  const order = active.toSorted(
-    (one, two) => sizeOf(two) - sizeOf(one) || (toAdd > 0 ? compareByCreation(two, one) : compareByCreation(one, two)),
-  );
+  const bySize = (one: ReplicaSet, two: ReplicaSet) =>
+    sizeOf(two) - sizeOf(one) || (toAdd > 0 ? compareByCreation(two, one) : compareByCreation(one, two));
+  const order = toAdd === 0 ? active : active.toSorted(bySize);
   let added = 0;
   const sizes: number[] = [];
   for (const set of order) {

@@ -5,6 +5,7 @@ import { timeOf, wallOf } from "../../machinery/time.ts";
 import {
   actualCount,
   availableCount,
+  isTerminatingCountKnown,
   maxUnavailableOf,
   readyCount,
   replicaCount,
@@ -67,13 +68,13 @@ export function statusOf(
     readyReplicas: readyCount(all),
     availableReplicas: available,
     unavailableReplicas: Math.max(0, replicaCount(all) - available),
-    terminatingReplicas: terminatingCount(all),
+    ...(isTerminatingCountKnown(all) && { terminatingReplicas: terminatingCount(all) }),
     ...(collisionCount === undefined ? {} : { collisionCount }),
     conditions: setCondition(conditions, availability, wall),
   });
 }
 
-/** Returns the status without the counters that are 0, which the API omits. `terminatingReplicas` is always kept. */
+/** Returns the status without the counters that are 0, which the API omits. `terminatingReplicas` keeps its 0. */
 function tidied(status: DeploymentStatus): DeploymentStatus {
   const kept = Object.entries(status).filter(([name, value]) => name === "terminatingReplicas" || value !== 0);
   return Object.fromEntries(kept);

@@ -211,14 +211,14 @@ function rolloutStatus(turn: DeploymentTurn, work: Work): StepResult {
   return replaced(work, next);
 }
 
-/**
- * Returns the request that replaces the Deployment's whole status. A counter that is 0 is equivalent to a missing one.
- */
+/** Returns the request that replaces the Deployment's whole status. */
 function replaced(work: Work, status: DeploymentStatus): StepResult {
   return { kind: "request", work, request: updateRequest({ ...work.deployment, status } as Deployment, "status") };
 }
 
+/** A counter that is 0 equals a missing one, except for `terminatingReplicas`, which is missing if it is unknown. */
 function isSame({ status }: Deployment, next: DeploymentStatus): boolean {
+  if (status?.terminatingReplicas !== next.terminatingReplicas) return false;
   return deepEqual(nonzero(status ?? {}), nonzero(next));
 }
 

@@ -10,7 +10,7 @@ import { isNotFound, objectOf } from "../../machinery/status.ts";
 import { type Controller, DONE } from "../controller.ts";
 import { errorOf, hasFailed, retry } from "../shared/answers.ts";
 import { claimAnswered } from "../shared/claim.ts";
-import { wroteClaimed } from "../shared/writes.ts";
+import { wroteClaimed, wroteForController } from "../shared/writes.ts";
 import { created, jobConfirmed, podsConfirmed, removed, untracked } from "./manage.ts";
 import { note } from "./notes.ts";
 import { observe, owningJobOf } from "./observe.ts";
@@ -67,6 +67,7 @@ function answered(turn: JobTurn, key: string, task: JobTask, response: ApiRespon
     case "orphanJob":
       return orphanConfirmed(turn, key.slice(ORPHAN.length), response);
     case "orphan":
+      wroteForController(turn, response);
       return hasFailed(response) && !isNotFound(response) && mapHas(turn.state.retried, key)
         ? retry(errorOf(response))
         : DONE;

@@ -1,9 +1,12 @@
 import { describe, expect, test } from "vitest";
 import { describeWithData } from "../../../test/data.ts";
+import type { ApiRequest } from "../../machinery/api.ts";
+import { deleteRequest } from "../../machinery/client/requests.ts";
 import type { Job, JobSpec, Pod, PodFailurePolicyRule, PodPhase } from "../../machinery/kinds/index.ts";
-import { withMeta } from "../../machinery/meta.ts";
+import { keyOf, withMeta } from "../../machinery/meta.ts";
 import { timeOf } from "../../machinery/time.ts";
 import { ControllerHarness } from "../testing/harness.ts";
+import { inPhase } from "../testing/objects.ts";
 import { remainingBackoff, withFinished } from "./backoff.ts";
 import { jobController, ttlAfterFinished } from "./index.ts";
 import { formatIndexes, parseIndexes, pendingIndexes, withIndexes } from "./indexes.ts";
@@ -446,5 +449,39 @@ describe("backoff", () => {
     const left = (failures: number) =>
       remainingBackoff({ failuresAfterLastSuccess: failures, lastFailureAt: 0 }, 0, 10 * SECOND, 600 * SECOND) / SECOND;
     expect([0, 1, 2, 3, 6, 7, 8, 40].map(left)).toEqual([0, 10, 20, 40, 320, 600, 600, 600]);
+  });
+});
+
+describe("a Job with a ready pod", () => {
+  const KEY = "default/work";
+
+  function running() {
+    const made = harness();
+    made.api.edit<Pod>("pods", keyOf(pods(made)[0]!), (pod) => inPhase(pod, "Running", timeOf(made.wall)));
+    settle(made);
+    return [made, made.api.get<Job>("jobs", KEY)!] as const;
+  }
+
+  test("does not count the pod as ready after its deletion has failed", () => {
+    const [made, stored] = running();
+    made.show({ ...stored, spec: { ...stored.spec, parallelism: 0 } } as Job);
+    const untrack = made.sync(KEY) as ApiRequest;
+    expect(made.answer(made.api.call(untrack))).toMatchObject({ verb: "delete" });
+    expect(made.answer(null)).toMatchObject({ object: { status: { active: 1, ready: 0 } } });
+  });
+
+  test("writes no status that differs only in empty fields", () => {
+    const [made, stored] = running();
+    made.show({ ...stored, status: { ...stored.status, uncountedTerminatedPods: {} } } as Job);
+    expect(made.sync(KEY)).toEqual({ kind: "done" });
+  });
+
+  test("is deleted, and its successor waits until the cache shows the pod without its finalizer", () => {
+    const [made, stored] = running();
+    made.api.call(deleteRequest("jobs", "default", "work"));
+    made.hide(stored);
+    made.run(`orphan:${keyOf(pods(made)[0]!)}`);
+    made.show(withMeta(stored, { uid: "successor" }));
+    expect(made.sync(KEY)).toEqual({ kind: "retry", error: "the cache of pods is older than the last write" });
   });
 });

@@ -107,12 +107,19 @@ function removeNext(turn: JobTurn, task: Task<"delete">): JobOutcome {
 
 /** Handles the response to removing a surplus pod's finalizer, and then deletes the pod. */
 export function untracked(turn: JobTurn, { deletion }: Task<"untrack">, response: ApiResponse | null): JobOutcome {
-  if (hasFailed(response)) return removed(turn, deletion, response);
+  if (hasFailed(response)) return afterPod(turn, deletion, response);
   wroteClaimed(turn, deletion.sight.job, response);
   return { kind: "call", request: deletePod(deletion.left[0]!), task: deletion };
 }
 
+/** Handles the response to a deletion. The pod no longer counts as ready, even if that has failed (deleteJobPods). */
 export function removed(turn: JobTurn, task: Task<"delete">, response: ApiResponse | null): JobOutcome {
+  const ready = task.sight.ready - (isPodReady(task.left[0]!) ? 1 : 0);
+  return afterPod(turn, { ...task, sight: { ...task.sight, ready } }, response);
+}
+
+/** Goes on to the next pod, after the last response for the first one. */
+function afterPod(turn: JobTurn, task: Task<"delete">, response: ApiResponse | null): JobOutcome {
   const [pod, ...left] = task.left;
   const { sight } = task;
   if (hasFailed(response) && !isNotFound(response)) {
@@ -125,7 +132,6 @@ export function removed(turn: JobTurn, task: Task<"delete">, response: ApiRespon
     ...sight,
     active: sight.active - 1,
     terminating: sight.terminating + 1,
-    ready: sight.ready - (isPodReady(pod!) ? 1 : 0),
   };
   return removeNext(turn, { ...task, left, sight: after });
 }

@@ -3,6 +3,7 @@
  * NewController).
  */
 import { mapDelete, mapSet } from "../../kernel/index.ts";
+import { withoutWrites } from "../../machinery/client/consistency.ts";
 import { creationObserved, deletionObserved } from "../../machinery/client/expectations.ts";
 import type { InformerEvent } from "../../machinery/client/types.ts";
 import { deepEqual } from "../../machinery/equality.ts";
@@ -12,7 +13,6 @@ import { matchesLabels, selectorOf } from "../../machinery/selectors.ts";
 import { type OwnerKind, ownersMatching, resolveOwner } from "../shared/owners.ts";
 import { isTracked, uidOf } from "./pods.ts";
 import { isFinished } from "./status.ts";
-import { forget } from "./sync.ts";
 import { removalSeen } from "./track.ts";
 import type { JobTurn } from "./types.ts";
 
@@ -35,12 +35,20 @@ function podGone(turn: JobTurn, pod: Pod): void {
 function jobChanged(turn: JobTurn, { type, key, old, object }: InformerEvent): void {
   const job = object as Job;
   const isSuccessor = old !== null && old.metadata.uid !== job.metadata.uid;
-  if (type === "deleted" || isSuccessor) forget(turn, key);
+  // Only a sync that finds no Job forgets the expectations, so a successor may inherit them (kubernetes#131917).
+  if (type === "deleted") forgetDeleted(turn, job);
   if (type === "updated" && !isSuccessor && old?.metadata.generation === job.metadata.generation)
     turn.enqueueAfter(key, turn.config.batchUs);
   else turn.enqueue(key);
   // "The job shouldn't be marked as finished until all pod finalizers are removed. This is a backup operation."
   if (type === "deleted" || isFinished(job)) cleanUp(turn, old !== null && isSuccessor ? (old as Job) : job);
+}
+
+/** Forgets the writes and the backoff of a deleted Job (deleteJob). */
+function forgetDeleted(turn: JobTurn, job: Job): void {
+  const { writes, jobs } = turn.state;
+  const key = keyOf(job);
+  turn.state = { ...turn.state, writes: withoutWrites(writes, key, job.metadata.uid), jobs: mapDelete(jobs, key) };
 }
 
 /**

@@ -3,6 +3,7 @@
  * pkg/controller/job/job_controller.go).
  */
 import { findCondition, isConditionTrue } from "../../machinery/conditions.ts";
+import { deepEqual } from "../../machinery/equality.ts";
 import type { Condition, Job, JobStatus, Pod, Time, Uid } from "../../machinery/kinds/index.ts";
 import { isDeleting } from "../../machinery/meta.ts";
 import { JOB_CONTROLLER_NAME } from "../../machinery/well-known.ts";
@@ -27,6 +28,19 @@ export function isSuspended(job: Job): boolean {
 
 export function withStatus(job: Job, status: Partial<JobStatus>): Job {
   return { ...job, status: { ...job.status, ...status } };
+}
+
+/** Whether two Jobs have the same status. The API does not tell some empty fields from missing ones. */
+export function hasSameStatus(one: Job, other: Job): boolean {
+  const filled = ({ status }: Job) => ({
+    active: 0,
+    succeeded: 0,
+    failed: 0,
+    completedIndexes: "",
+    ...status,
+    uncountedTerminatedPods: { succeeded: [], failed: [], ...status?.uncountedTerminatedPods },
+  });
+  return deepEqual(filled(one), filled(other));
 }
 
 /**

@@ -4,7 +4,6 @@
  */
 import type { ApiResponse } from "../../machinery/api.ts";
 import { updateRequest } from "../../machinery/client/requests.ts";
-import { deepEqual } from "../../machinery/equality.ts";
 import type { Job, Pod, Uid } from "../../machinery/kinds/index.ts";
 import { isNotFound, objectOf } from "../../machinery/status.ts";
 import { timeOf } from "../../machinery/time.ts";
@@ -13,7 +12,15 @@ import { errorOf, hasFailed, retry } from "../shared/answers.ts";
 import { wrote, wroteClaimed } from "../shared/writes.ts";
 import { note } from "./notes.ts";
 import { uidOf, untrackRequest } from "./pods.ts";
-import { announced, enactFinished, foldUncounted, recordTerminated, withFinalizer, withStatus } from "./status.ts";
+import {
+  announced,
+  enactFinished,
+  foldUncounted,
+  hasSameStatus,
+  recordTerminated,
+  withFinalizer,
+  withStatus,
+} from "./status.ts";
 import { memoryOf, remember } from "./sync.ts";
 import type { JobOutcome, JobTask, JobTurn, Sight } from "./types.ts";
 
@@ -25,7 +32,7 @@ export function track(turn: JobTurn, seen: Sight): JobOutcome {
   const job = finished === null ? counted : announced(counted, finished, timeOf(turn.wall));
   const { maxUncountedPods } = turn.config;
   const { sight, pods, full } = recordTerminated({ ...seen, job }, memoryOf(turn, job).removed, maxUncountedPods);
-  if (deepEqual(sight.job.status, sight.base.status)) return removeFinalizers(turn, sight, pods, full);
+  if (hasSameStatus(sight.job, sight.base)) return removeFinalizers(turn, sight, pods, full);
   turn.note(note.counted);
   return { kind: "call", request: updateRequest(sight.job, "status"), task: { step: "record", sight, pods, full } };
 }
@@ -81,7 +88,7 @@ function fold(turn: JobTurn, { sight, kept, full }: Task<"finalizer">): JobOutco
     if (done === job) turn.note(note.finishDelayed);
     job = done;
   }
-  if (deepEqual(job.status, sight.base.status)) return finish(sight);
+  if (hasSameStatus(job, sight.base)) return finish(sight);
   turn.note(note.folded);
   return { kind: "call", request: updateRequest(job, "status"), task: { step: "fold", sight: { ...sight, job } } };
 }

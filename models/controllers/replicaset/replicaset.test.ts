@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import type { Pod, ReplicaSet } from "../../machinery/kinds/index.ts";
 import { controllerReference, keyOf, revisionOf, withMeta } from "../../machinery/meta.ts";
-import { failure, forbidden, statusResponse } from "../../machinery/status.ts";
+import { failure, forbidden, objectResponse, statusResponse } from "../../machinery/status.ts";
 import { timeOf } from "../../machinery/time.ts";
 import { ControllerHarness } from "../testing/harness.ts";
 import { inPhase, onNode, replicaSet, template } from "../testing/objects.ts";
@@ -383,4 +383,28 @@ test("a terminating pod counts only while the selector matches it", () => {
     );
   harness.settle();
   expect(harness.api.get<ReplicaSet>("replicasets", KEY)!.status?.terminatingReplicas).toBe(1);
+});
+
+test("a status without terminatingReplicas gets that field", () => {
+  const harness = createHarness({ replicas: 0 });
+  harness.api.edit<ReplicaSet>("replicasets", KEY, (set) => ({
+    ...set,
+    status: { replicas: 0, observedGeneration: 1 },
+  }));
+  harness.settle();
+  expect(harness.api.get<ReplicaSet>("replicasets", KEY)!.status!.terminatingReplicas).toBe(0);
+});
+
+test("a successor does not wait for a status that its predecessor's sync has written to it", () => {
+  const harness = createHarness({ replicas: 0 });
+  harness.deliver();
+  const [first] = harness.cached<ReplicaSet>("replicasets");
+  const successor = withMeta(first!, { uid: "successor", resourceVersion: "8" });
+  harness.sync(KEY);
+  harness.answer(null);
+  harness.answer(objectResponse(successor));
+  harness.answer(objectResponse(withMeta(successor, { resourceVersion: "9" })));
+  harness.hide(first!);
+  harness.show(successor);
+  expect(harness.sync(KEY)).toMatchObject({ verb: "update" });
 });

@@ -69,7 +69,7 @@ export function isSteady(set: Replicator, status: ReplicaSetStatus): boolean {
     (old?.fullyLabeledReplicas ?? 0) === (status.fullyLabeledReplicas ?? 0) &&
     (old?.readyReplicas ?? 0) === (status.readyReplicas ?? 0) &&
     (old?.availableReplicas ?? 0) === (status.availableReplicas ?? 0) &&
-    (old?.terminatingReplicas ?? 0) === (status.terminatingReplicas ?? 0) &&
+    old?.terminatingReplicas === status.terminatingReplicas &&
     (old?.observedGeneration ?? 0) === status.observedGeneration &&
     deepEqual(old?.conditions ?? [], status.conditions ?? [])
   );

@@ -12,6 +12,8 @@ import { errorOf, hasFailed } from "./answers.ts";
  */
 export interface StatusWrite<O extends KubeObject = KubeObject> {
   readonly object: O;
+  /** The object of the first attempt, if it has been read again since. The later one may be its successor. */
+  readonly first?: O;
   readonly status: unknown;
   readonly retries: number;
   readonly reading: boolean;
@@ -42,9 +44,10 @@ export function statusAnswered<O extends KubeObject>(
   response: ApiResponse | null,
 ): StatusWritten<O> {
   const answered = objectOf<O>(response);
+  const { first = write.object } = write;
   if (write.reading) {
     if (answered === null) return { kind: "failed", error: errorOf(response) };
-    return { kind: "next", write: { ...write, object: answered, retries: write.retries - 1, reading: false } };
+    return { kind: "next", write: { ...write, first, object: answered, retries: write.retries - 1, reading: false } };
   }
   if (!hasFailed(response)) return { kind: "written", object: answered ?? write.object };
   if (write.retries === 0) return { kind: "failed", error: errorOf(response) };

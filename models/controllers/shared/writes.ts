@@ -5,7 +5,7 @@
 import type { ApiResponse } from "../../machinery/api.ts";
 import { staleResource, type Writes, withoutWrites, withWrite } from "../../machinery/client/consistency.ts";
 import type { KubeObject } from "../../machinery/kinds/index.ts";
-import { isControlledBy, keyOf } from "../../machinery/meta.ts";
+import { controllerOf, isControlledBy, keyFor, keyOf } from "../../machinery/meta.ts";
 import { resourceOfKind } from "../../machinery/resources.ts";
 import { objectOf } from "../../machinery/status.ts";
 import type { ControllerTurn, Outcome } from "../controller.ts";
@@ -36,6 +36,15 @@ export function wrote(turn: Turn, owner: KubeObject, response: ApiResponse | nul
   const { name } = resourceOfKind(written.apiVersion, written.kind);
   const writes = withWrite(turn.state.writes, keyOf(owner), owner.metadata.uid, name, response);
   if (writes !== turn.state.writes) turn.state = { ...turn.state, writes };
+}
+
+/** Records the write of a pod for the controller that the pod names, even if that owner is gone (PatchPod, OnWrite). */
+export function wroteForController(turn: Turn, response: ApiResponse | null): void {
+  const pod = objectOf(response);
+  const controller = pod && controllerOf(pod);
+  if (pod === null || controller === null) return;
+  const key = keyFor(pod.metadata.namespace ?? "", controller.name);
+  turn.state = { ...turn.state, writes: withWrite(turn.state.writes, key, controller.uid, "pods", response) };
 }
 
 /**

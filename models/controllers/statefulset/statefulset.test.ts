@@ -1,7 +1,8 @@
 import { describe, expect, test } from "vitest";
+import type { ApiResponse } from "../../machinery/api.ts";
 import type { PersistentVolumeClaim, Pod, StatefulSet } from "../../machinery/kinds/index.ts";
 import { controllerReference, isDeleting, keyOf, withMeta } from "../../machinery/meta.ts";
-import { failure, objectResponse, statusResponse } from "../../machinery/status.ts";
+import { failure, notFound, objectResponse, statusResponse } from "../../machinery/status.ts";
 import { timeOf } from "../../machinery/time.ts";
 import { ControllerHarness } from "../testing/harness.ts";
 import { inPhase, onNode, statefulSet, template } from "../testing/objects.ts";
@@ -485,4 +486,69 @@ test("a pod that becomes available during a sync is counted at once", () => {
   expect(request).toMatchObject({ verb: "update", subresource: "status" });
   harness.advance(3_601_000_000);
   expect(harness.answer(objectResponse(current(harness)))).toEqual({ kind: "after", us: 0 });
+});
+
+describe("after a failed request", () => {
+  /** Runs a sync in which the requests that match get this response. Returns all requests in short. */
+  function failing(harness: SetHarness, matching: string, response: ApiResponse | null = null): readonly string[] {
+    const sent: string[] = [];
+    harness.deliver();
+    for (let next = harness.sync(KEY); "verb" in next; ) {
+      sent.push(`${next.verb} ${next.resource}`);
+      next = harness.answer(sent.at(-1) === matching ? response : harness.api.call(next));
+    }
+    return sent;
+  }
+
+  function withOrphanedRevisions(): SetHarness {
+    const harness = createHarness({ replicas: 0 });
+    harness.settle();
+    change(harness, { template: template("db", "image:2") });
+    harness.settle();
+    for (const one of revisionsOf(harness))
+      harness.api.edit("controllerrevisions", keyOf(one), (revision) => withMeta(revision, { ownerReferences: [] }));
+    return harness;
+  }
+
+  test("a pod that was not deleted for an update still counts as current", () => {
+    const harness = createHarness({ replicas: 2 });
+    settle(harness);
+    change(harness, { template: template("db", "image:2") });
+    failing(harness, "delete pods");
+    expect(current(harness).status).toMatchObject({ observedGeneration: 2, currentReplicas: 2 });
+  });
+
+  test("a surplus pod that is already gone does not end the sync", () => {
+    const harness = createHarness({ replicas: 2, podManagementPolicy: "Parallel" });
+    settle(harness);
+    change(harness, { replicas: 0 });
+    const sent = failing(harness, "delete pods", statusResponse(notFound("pods", "db-1")));
+    expect(sent).toEqual(["delete pods", "delete pods", "update statefulsets"]);
+  });
+
+  test("the other claims of the same pod are still created", () => {
+    const volumeClaimTemplates = ["data", "logs"].map((name) => ({ metadata: { name }, spec: {} }));
+    const harness = createHarness({ replicas: 2, podManagementPolicy: "Parallel", volumeClaimTemplates });
+    const claim = "create persistentvolumeclaims";
+    expect(failing(harness, claim)).toEqual(["create controllerrevisions", claim, claim, "update statefulsets"]);
+  });
+
+  test("the claim of a pod that was not created still gets its owner", () => {
+    const persistentVolumeClaimRetentionPolicy = { whenDeleted: "Delete", whenScaled: "Retain" } as const;
+    const harness = createHarness({ replicas: 1, ...withClaims, persistentVolumeClaimRetentionPolicy });
+    failing(harness, "create pods");
+    expect(failing(harness, "create pods")).toEqual(["create pods", "update persistentvolumeclaims"]);
+  });
+
+  test("no further revision is adopted", () => {
+    const patch = "patch controllerrevisions";
+    expect(failing(withOrphanedRevisions(), patch)).toEqual(["get statefulsets", patch]);
+  });
+
+  test("a set that is being deleted does nothing else while it finds an orphaned revision", () => {
+    const harness = withOrphanedRevisions();
+    const deleting = { deletionTimestamp: timeOf(harness.wall), finalizers: ["example.com/hold"] };
+    harness.api.edit("statefulsets", KEY, (set) => withMeta(set, deleting));
+    expect(failing(harness, "")).toEqual(["get statefulsets"]);
+  });
 });

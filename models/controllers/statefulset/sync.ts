@@ -2,7 +2,7 @@ import { unreachable } from "../../kernel/index.ts";
 import type { ApiRequest, ApiResponse } from "../../machinery/api.ts";
 import { createRequest, deleteRequest, getRequest, updateRequest } from "../../machinery/client/requests.ts";
 import type { ControllerRevision, Pod, StatefulSet } from "../../machinery/kinds/index.ts";
-import { controllerOf } from "../../machinery/meta.ts";
+import { controllerOf, withoutMeta } from "../../machinery/meta.ts";
 import { matchesLabels, selectorOf } from "../../machinery/selectors.ts";
 import { isAlreadyExists, isNotFound, objectOf } from "../../machinery/status.ts";
 import { CONTROLLER_HASH_LABEL } from "../../machinery/well-known.ts";
@@ -24,7 +24,7 @@ import {
 } from "../shared/history.ts";
 import { ownOrOrphans } from "../shared/owners.ts";
 import { awaitOwnWrites, wrote, wroteClaimed } from "../shared/writes.ts";
-import { isMember, podRevision } from "./identity.ts";
+import { isMember, ordinalOf, podRevision } from "./identity.ts";
 import { note } from "./notes.ts";
 import { noteOf, planFor } from "./plan.ts";
 import { isInconsistent, statusOf, written } from "./status.ts";
@@ -44,7 +44,9 @@ export function sync(turn: StatefulSetTurn, key: string): StatefulSetOutcome {
   const orphans = ownOrOrphans<ControllerRevision>(turn, "controllerrevisions", set).filter(
     (revision) => controllerOf(revision) === null,
   );
-  return claimRevisions(turn, set, claimOf(set, selectorOf(set.spec.selector), orphans));
+  // Only the live read tells adoptOrphanRevisions that the set is being deleted. The sync then fails.
+  const adopter = withoutMeta(set, "deletionTimestamp");
+  return claimRevisions(turn, set, claimOf(adopter, selectorOf(set.spec.selector), orphans));
 }
 
 export function answered(
@@ -55,6 +57,8 @@ export function answered(
 ): StatefulSetOutcome {
   switch (task.kind) {
     case "claimRevisions":
+      // Unlike the adoption of pods, that of revisions ends at the first error (AdoptOrphanRevisions).
+      if (hasFailed(response)) return retry(errorOf(response));
       return claimRevisions(turn, task.set, claimAnswered(task.set, task.claim, response));
     case "claimPods": {
       const claim = claimAnswered(task.set, task.claim, response);
@@ -159,13 +163,23 @@ function revisionAnswered(
     return { kind: "call", request, task: { ...task, step: "read" } };
   }
   const found = objectOf<ControllerRevision>(response);
-  if (found === null) return retry(errorOf(response));
+  if (found === null) return withoutRevision(turn, task, errorOf(response));
   if (task.step === "read" && !isEqualRevision(found, revision)) {
     turn.note(note.revisionCollision);
     return findRevision(turn, set, pods, revisions, collisionCount + 1);
   }
   turn.note(task.step === "read" ? note.revisionExists : note.revisionCreated);
   return act(turn, sightOf(task, found));
+}
+
+/**
+ * Ends a sync that has no update revision. It still truncates the history, in which only the revisions of pods then
+ * count as used (stateful_set_control.go, UpdateStatefulSet).
+ */
+function withoutRevision(turn: StatefulSetTurn, task: Task<"revision">, error: string): StatefulSetOutcome {
+  const sight = { ...sightOf(task, task.revision), countedAt: turn.wall };
+  const status = statusOf(sight, [], turn.wall);
+  return truncateNext(turn, { kind: "truncate", sight, left: surplusRevisions(sight, []), error, status });
 }
 
 function sightOf(
@@ -187,7 +201,7 @@ function act(turn: StatefulSetTurn, sight: Sight): StatefulSetOutcome {
 
 function actNext(turn: StatefulSetTurn, task: Task<"act">): StatefulSetOutcome {
   const [action] = task.actions;
-  if (action === undefined) return writeStatus(turn, task.sight, task.status, "");
+  if (action === undefined) return writeStatus(turn, task.sight, task.status, task.error ?? "");
   return { kind: "call", request: actionRequest(action), task };
 }
 
@@ -214,19 +228,34 @@ function actionRequest(action: Action): ApiRequest {
 }
 
 /**
- * Handles the response to an action, and continues with the next one. The first error skips the remaining actions, but
- * the status is still written ("make sure to update the latest status even if there is an error").
+ * Handles the response to an action, and continues with the next one. The first error skips the actions for all other
+ * pods, but the status is still written ("make sure to update the latest status even if there is an error").
  */
 function acted(turn: StatefulSetTurn, task: Task<"act">, response: ApiResponse | null): StatefulSetOutcome {
   const [action, ...actions] = task.actions;
-  const isGone = action!.kind === "deletePod" && action!.why === "update" && isNotFound(response);
+  const isGone = action!.kind === "deletePod" && isNotFound(response);
   if (hasFailed(response) && !isGone) {
     turn.note(note.actionFailed);
-    return writeStatus(turn, task.sight, task.status, errorOf(response));
+    const status = statusOf(task.sight, task.done ?? [], task.sight.countedAt);
+    const error = task.error ?? errorOf(response);
+    return actNext(turn, { ...task, actions: despiteFailure(action!, response, actions), status, error });
   }
   turn.note(noteOf(action!));
   if (action!.kind !== "deletePod") wrote(turn, task.sight.set, response);
-  return actNext(turn, { ...task, actions });
+  return actNext(turn, { ...task, actions, done: [...(task.done ?? []), action!] });
+}
+
+/**
+ * Returns the actions that still follow a failed one. All missing claims of a pod are tried. The claims of a pod that
+ * could not be created still get their owners, unless its name is taken (stateful_pod_control.go,
+ * createPersistentVolumeClaims, CreateStatefulPod).
+ */
+function despiteFailure(failed: Action, response: ApiResponse | null, left: readonly Action[]): readonly Action[] {
+  const ordinalIn = (action: Action) => ordinalOf(("pod" in action ? action.pod : action.claim).metadata.name);
+  const ofSamePod = (kind: Action["kind"]) =>
+    left.filter((action) => action.kind === kind && ordinalIn(action) === ordinalIn(failed));
+  if (failed.kind === "createClaim") return ofSamePod("createClaim");
+  return failed.kind === "createPod" && !isAlreadyExists(response) ? ofSamePod("updateClaim") : [];
 }
 
 // ---- Status and history
@@ -263,12 +292,16 @@ function truncate(
   error: string,
   status: Task<"status">["status"],
 ): StatefulSetOutcome {
-  const { set, pods, revisions, current, update } = sight;
-  const live = new Set([current.metadata.name, update.metadata.name, ...pods.map(podRevision)]);
+  const left = surplusRevisions(sight, [sight.current.metadata.name, sight.update.metadata.name]);
+  return truncateNext(turn, { kind: "truncate", sight, left, error, status });
+}
+
+function surplusRevisions({ set, pods, revisions }: Sight, used: readonly string[]): readonly ControllerRevision[] {
+  const live = new Set([...used, ...pods.map(podRevision)]);
   const history = revisions.filter(({ metadata }) => !live.has(metadata.name));
   const { revisionHistoryLimit = 10 } = set.spec;
   const excess = revisionHistoryLimit < 0 ? 0 : history.length - revisionHistoryLimit;
-  return truncateNext(turn, { kind: "truncate", sight, left: history.slice(0, Math.max(0, excess)), error, status });
+  return history.slice(0, Math.max(0, excess));
 }
 
 function finish(turn: StatefulSetTurn, { sight, error, status }: Task<"truncate">): StatefulSetOutcome {

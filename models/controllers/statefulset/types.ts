@@ -74,7 +74,12 @@ export type StatefulSetTask =
       readonly sight: CountedSight;
       /** The actions that remain. The request for the first one is in flight. */
       readonly actions: readonly Action[];
+      /** The status to write. It expects that the remaining actions succeed. */
       readonly status: StatefulSetStatus;
+      /** The actions that have succeeded, if any. */
+      readonly done?: readonly Action[];
+      /** The first error, if an action has failed. */
+      readonly error?: string;
     }
   | {
       readonly kind: "status";

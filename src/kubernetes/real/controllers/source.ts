@@ -59,6 +59,13 @@ const FIXES: RealSource["fixes"] = {
   "adopted-pod-gone-before-it-was-seen": [
     first(REPLICASET, DELETE_POD, "rsc.observeDeletedOrphan(logger, controller.PodIn(obj))"),
   ],
+  "daemonset-counts-a-pod-of-its-predecessor": [
+    before(
+      DAEMON,
+      "podsByDS[dsKey] = append(podsByDS[dsKey], pod)",
+      "if dsc.isGone(pod.Namespace, controllerRef) { continue }",
+    ),
+  ],
   "daemonset-deletes-a-pod-again": [and(DAEMON, "if len(pod.Spec.NodeName) == 0", "!isLeftAlone(pod)")],
   "daemonset-expects-pods-of-its-predecessor": [
     before(
@@ -132,6 +139,14 @@ const FIXES: RealSource["fixes"] = {
     and(DAEMON, "len(daemonPodsRunning) == 0 && shouldRun", "!waitsForBackoff(daemonPods, podsToDelete)"),
   ],
   "kubernetes-125568": [and(DEPLOYMENT, "if scalingEvent", "!recreatesSeveralSets(d, rsList)")],
+  "kubernetes-131917": [
+    after(JOB, "jm.finishedJobExpectations.Delete(jobObj.UID)", "jm.forgetExpectations(logger, jobObj)"),
+    before(
+      JOB,
+      "if util.IsJobFinished(curJob) {",
+      "if oldJob.UID != curJob.UID { jm.forgetExpectations(logger, oldJob) }",
+    ),
+  ],
   "kubernetes-136831": [
     and("statefulset/stateful_set_utils", "status.Replicas == *set.Spec.Replicas", "!isCompleteTooSoon(status)"),
   ],
@@ -176,6 +191,9 @@ const FIXES: RealSource["fixes"] = {
   ],
   "statefulset-counts-below-zero": [
     { ...after(CONTROL, "status.CurrentReplicas--", "keepCurrentCount(&status, replicas[target])"), places: 2 },
+  ],
+  "statefulset-deletes-its-current-revision": [
+    before(CONTROL, "live := map[string]bool{}", "if keepsItsHistory(update) { return nil }"),
   ],
   "statefulset-ignores-its-claims": [
     after(STATEFULSET, "ssc.setLister = setInformer.Lister()", "ssc.watchOrphanedClaims(pvcInformer.Informer())"),

@@ -54,10 +54,11 @@ const set = fc.record({
       { metadata: { creationTimestamp: ago(100) } },
       { metadata: { annotations: null } },
       { spec: { minReadySeconds: 5 } },
-      { status: { observedGeneration: 0 } },
+      { status: { observedGeneration: 0, terminatingReplicas: null } },
       { status: { conditions: [FAILURE] } },
       { status: { terminatingReplicas: 1 } },
       { metadata: { annotations: { [keys.REVISION_ANNOTATION]: "7" } } },
+      { status: { terminatingReplicas: null } },
     ),
   ),
 });
@@ -191,6 +192,7 @@ function objectsOf(drawn: Choices): readonly ManifestSpec[] {
         replicas,
         readyReplicas: sets[i]!.areReady ? replicas : available,
         availableReplicas: available,
+        terminatingReplicas: 0,
         ...failure,
       },
     });
@@ -209,6 +211,7 @@ function objectsOf(drawn: Choices): readonly ManifestSpec[] {
     updatedReplicas: Math.min(replicas!, counts.at(-1)!.replicas),
     readyReplicas: available,
     availableReplicas: available,
+    terminatingReplicas: 0,
     conditions: [progressing],
   };
   const annotations = { [keys.REVISION_ANNOTATION]: String(sets.length), ...drawn.annotations };
