@@ -337,9 +337,14 @@ export const REMARKS = {
     line: (reasons) => `Runs are slow, because ${reasons}`,
     isOfClauses: true,
   },
+  "comparison/kept-difference": {
+    sentence: (difference) => `a model differs from the real controller on purpose: ${difference}`,
+    line: (differences) => `A model differs on purpose: ${differences}`,
+    isOfClauses: true,
+  },
   "comparison/partial": {
     sentence: () =>
-      "some syncs were not compared with the model: those of the garbage collector, those for the pods that no Job counts, and those of an object after a failed read, after a failure among parallel requests, or after the two had chosen different pods to delete",
+      "some syncs were not compared with the model: those of the garbage collector, those for the pods that no Job counts, and those of an object after a failed read, after a failure among parallel requests, after a sync at the very end of a delay, after a lasting difference that is kept on purpose, or after the two had chosen different pods to delete",
     line: () => "Some syncs of the real controllers were not compared with the model",
   },
   "fault/served": {

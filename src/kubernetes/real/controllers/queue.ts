@@ -23,7 +23,7 @@ export type QueueReport = Extract<
 >;
 
 /** Go's clock advances with each reading, so a timer may fire this much before it is due by the simulator's clock. */
-const EARLY_US: Micros = 50;
+export const EARLY_US: Micros = 50;
 
 export function queueAfter(queue: WorkQueue, report: QueueReport, now: Micros): WorkQueue {
   const { key } = report;

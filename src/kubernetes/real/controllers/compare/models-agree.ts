@@ -15,6 +15,7 @@ export const modelsAgree: ClusterProperty = {
     /** By the identity of a leader, and then by controller. */
     const leaders = new Map<string, ReadonlyMap<string, Shadow>>();
     let hasSkipped = false;
+    const kept = new Set<string>();
     return {
       concerns: { changes: ["slots", "informers"], messages: [], notes: [] },
       onStep({ id }, _before, after, input) {
@@ -37,6 +38,7 @@ export const modelsAgree: ClusterProperty = {
           else {
             const comparison = shadow.ended(key);
             if (comparison.kind === "same") context.reach();
+            else if (comparison.kind === "kept") kept.add(comparison.difference.name);
             else if (comparison.kind === "different")
               context.violate(
                 `the ${controller} controller of ${id} and its model differ for ${key}: ${comparison.text}`,
@@ -48,7 +50,10 @@ export const modelsAgree: ClusterProperty = {
           }
         }
       },
-      remarks: () => (hasSkipped ? [remark("comparison/partial")] : []),
+      remarks: () => [
+        ...[...kept].map((name) => remark("comparison/kept-difference", name)),
+        ...(hasSkipped ? [remark("comparison/partial")] : []),
+      ],
     };
   },
 };

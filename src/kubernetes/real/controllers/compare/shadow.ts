@@ -3,7 +3,8 @@
  * whenever the real controller does, and gets the answers to the real requests. Its own requests are never sent.
  */
 import type { Controller, ControllerTurn, Outcome } from "../../../../../models/controllers/controller.ts";
-import { type ClockReading, type Micros, mapGet } from "../../../../../models/kernel/index.ts";
+import { wrote, wroteForController } from "../../../../../models/controllers/shared/writes.ts";
+import { type ClockReading, type Micros, mapGet, type Note } from "../../../../../models/kernel/index.ts";
 import type { ApiRequest, ApiResponse, ResourceName } from "../../../../../models/machinery/api.ts";
 import type { Informer, InformerEvent } from "../../../../../models/machinery/client/types.ts";
 import { CacheView, type View } from "../../../../../models/machinery/client/view.ts";
@@ -11,36 +12,56 @@ import type { KubeObject } from "../../../../../models/machinery/kinds/index.ts"
 import { keyOf } from "../../../../../models/machinery/meta.ts";
 import { isNotFound, isSuccess, objectOf } from "../../../../../models/machinery/status.ts";
 import { informerOf } from "../../../../../properties/cluster/informers.ts";
-import { differencesOf, fieldsOf, isRead, kindOf, nameIn } from "./writes.ts";
+import { EARLY_US } from "../queue.ts";
+import { type Caches, type Call, type KeptDifference, keptDifferenceOf } from "./kept-differences.ts";
+import { differencesOf, type Fields, fieldsOf, isRead, kindOf, nameIn } from "./writes.ts";
 
-/** A request of the real controller. */
-interface Call {
-  readonly id: string;
+interface Write {
   readonly request: ApiRequest;
-  /** Undefined while the controller waits for it. */
-  response?: ApiResponse | null;
-  /** Whether the model has made a request of the same kind, and has taken this one's answer for it. */
-  isTaken: boolean;
+  readonly fields: Fields;
 }
 
 interface Sync {
   readonly key: string;
+  /** The object with that key, if the cache has one. */
+  readonly owner: KubeObject | null;
   readonly beganAt: Micros;
   /** The caches at that time. */
   readonly informers: readonly Informer[];
   readonly calls: Call[];
   readonly modelRequests: ApiRequest[];
+  /** The rules that the model has applied, each with its state at that time. */
+  readonly notes: Map<Note, unknown>;
   /** The model's next request, or the end of its sync. */
   outcome: Outcome<unknown>;
   isParallel: boolean;
 }
 
-/** The result of comparing one sync. It is `skipped` if the two may rightly differ. */
+/**
+ * The result of comparing one sync. It is `skipped` if the two may rightly differ, and `kept` if they differ in a way
+ * that we keep on purpose.
+ */
 export type Comparison =
   | { readonly kind: "same" | "skipped" }
+  | { readonly kind: "kept"; readonly difference: KeptDifference }
   | { readonly kind: "different"; readonly text: string; readonly fields: readonly string[] };
 
 const NO_PERIOD = [Infinity, 0] as const;
+
+function cachesOf(informers: readonly Informer[]): Caches {
+  return <O extends KubeObject>(resource: ResourceName) => {
+    const informer = informerOf(informers, resource)!;
+    return new CacheView<O>(informer, informer.synced, informer.resourceVersion);
+  };
+}
+
+/** The real controller has queues of its own for some work, such as the pods that no Job counts. */
+function isOfOtherQueue(key: string): boolean {
+  return key.includes(":");
+}
+
+/** The turn of a model that waits until its caches show its own writes. */
+type Waiting = Parameters<typeof wrote>[0];
 
 export class Shadow implements ControllerTurn {
   readonly config: unknown;
@@ -52,6 +73,12 @@ export class Shadow implements ControllerTurn {
   readonly #syncs = new Map<string, Sync>();
   /** The keys for which the model remembers other writes than the real controller has made. */
   readonly #parted = new Set<string>();
+  /** The keys of the syncs in which the model waits for a time that the real controller's clock may have passed. */
+  readonly #atDeadline = new Set<string>();
+  /** The notes of the sync that the model is working on. */
+  #notes: Sync["notes"] | undefined;
+  /** The ids of the unanswered patches from other queues. */
+  readonly #otherPatches = new Set<string>();
 
   constructor(model: Controller, config: unknown) {
     this.#model = model;
@@ -60,39 +87,51 @@ export class Shadow implements ControllerTurn {
   }
 
   view<O extends KubeObject>(resource: ResourceName): View<O> {
-    const informer = informerOf(this.#informers, resource)!;
-    return new CacheView<O>(informer, informer.synced, informer.resourceVersion);
+    return cachesOf(this.#informers)(resource);
   }
 
-  // The real queue decides when a sync begins, and the rules of the model are no part of the run.
+  // The real queue decides when a sync begins.
   enqueue(): void {}
-  enqueueAfter(): void {}
-  note(): void {}
+
+  enqueueAfter(key: string, us: Micros): void {
+    if (us <= EARLY_US) this.#atDeadline.add(key);
+  }
+
+  note(note: Note): void {
+    this.#notes?.set(note, this.state);
+  }
 
   /** Begins a step of the manager. */
   see({ now, wall }: ClockReading, informers: readonly Informer[], events: readonly InformerEvent[]): void {
     Object.assign(this, { now, wall });
     this.#informers = informers;
+    this.#notes = undefined;
     for (const event of events)
       if (this.#model.informers.some(({ resource }) => resource === event.resource)) this.#model.observe(this, event);
   }
 
-  /** The real controller has queues of its own for some work, such as the pods that no Job counts. */
   began(key: string): void {
-    if (this.#parted.has(key) || key.includes(":")) return;
+    if (this.#parted.has(key) || isOfOtherQueue(key)) return;
+    const owner = this.view(`${this.#model.name}s`).byKey(key);
+    const notes: Sync["notes"] = new Map();
+    this.#notes = notes;
+    this.#atDeadline.delete(key);
     const outcome = this.#model.sync(this, key);
     this.#syncs.set(key, {
       key,
+      owner,
       beganAt: this.wall,
       informers: this.#informers,
       calls: [],
       modelRequests: [],
+      notes,
       outcome,
       isParallel: false,
     });
   }
 
   requested(key: string, id: string, request: ApiRequest): void {
+    if (isOfOtherQueue(key) && request.verb === "patch") this.#otherPatches.add(id);
     const sync = this.#syncs.get(key);
     if (sync === undefined) return;
     sync.isParallel ||= sync.calls.some(({ response }) => response === undefined);
@@ -101,6 +140,7 @@ export class Shadow implements ControllerTurn {
   }
 
   answered(id: string, response: ApiResponse | null): void {
+    if (this.#otherPatches.delete(id)) wroteForController(this as Waiting, response);
     for (const sync of this.#syncs.values()) {
       const call = sync.calls.find((one) => one.id === id);
       if (call === undefined) continue;
@@ -116,12 +156,27 @@ export class Shadow implements ControllerTurn {
     this.#advance(sync, true);
     if (sync.outcome.kind === "call") sync.modelRequests.push(sync.outcome.request);
     const comparison = this.#compare(sync);
-    if (comparison.kind !== "same") this.#parted.add(key);
+    if (comparison.kind === "same" || (comparison.kind === "kept" && !comparison.difference.isLasting))
+      this.#awaitRealWrites(sync);
+    else this.#parted.add(key);
     return comparison;
+  }
+
+  /**
+   * Lets the model wait for its caches as long as the real controller does, which also waits for the writes that it
+   * has repeated, or made because of a kept difference.
+   */
+  #awaitRealWrites({ owner, calls }: Sync): void {
+    if ((this.state as Partial<Waiting["state"]> | undefined)?.writes === undefined) return;
+    for (const { request, response = null, isTaken } of calls) {
+      const isAwaited = ["create", "update"].includes(request.verb) && request.resource !== "controllerrevisions";
+      if (owner !== null && isAwaited && !isTaken) wrote(this as Waiting, owner, response);
+    }
   }
 
   /** Gives the model the answers that it waits for, as far as the real controller has got them. */
   #advance(sync: Sync, hasEnded: boolean): void {
+    this.#notes = sync.notes;
     while (sync.outcome.kind === "call") {
       const { request, task } = sync.outcome;
       const free = sync.calls.filter(({ isTaken }) => !isTaken);
@@ -170,21 +225,24 @@ export class Shadow implements ControllerTurn {
       .map(described);
     const ofModel = modelRequests.filter(isWrite).map(described);
     // A write that one of the two repeats is no difference.
-    const missingIn = (others: typeof ofReal) => (write: (typeof ofReal)[number]) =>
+    const missingIn = (others: readonly Write[]) => (write: Write) =>
       !others.some(
         (one) => kindOf(one.request) === kindOf(write.request) && differencesOf(one.fields, write.fields).length === 0,
       );
     const real = ofReal.filter(missingIn(ofModel));
     const model = ofModel.filter(missingIn(ofReal));
     if (real.length + model.length === 0) return { kind: "same" };
+    if (this.#atDeadline.has(sync.key)) return { kind: "skipped" };
     // After a failure, a model sends no further request of a batch that the real controller has already sent whole.
     const failed = calls.filter(({ response = null }) => !isSuccess(response) && !isNotFound(response));
     if (failed.some(({ request, isTaken }) => isParallel || (isRead(request) && !isTaken))) return { kind: "skipped" };
     // Among equal pods, the real controller chooses by UID or in the order of a Go map. Other properties judge that.
-    const pods = (writes: typeof real) => writes.filter(({ request }) => kindOf(request) === "delete pods").length;
+    const pods = (writes: readonly Write[]) => writes.filter(({ request }) => kindOf(request) === "delete pods").length;
     if (pods(real) > 0 && pods(real) === pods(model)) return { kind: "skipped" };
+    const difference = this.#keptDifferenceOf(sync, real, model);
+    if (difference !== undefined) return { kind: "kept", difference };
     const [first] = real;
-    const label = ({ request }: (typeof real)[number]) => `${kindOf(request)} ${nameIn(request)}`;
+    const label = ({ request }: Write) => `${kindOf(request)} ${nameIn(request)}`;
     const other = model.find(({ request }) => first !== undefined && kindOf(request) === kindOf(first.request));
     if (first !== undefined && other !== undefined) {
       const fields = differencesOf(first.fields, other.fields);
@@ -195,5 +253,20 @@ export class Shadow implements ControllerTurn {
       ...model.map((one) => `only the model sends ${label(one)}`),
     ];
     return { kind: "different", text: only[0]!, fields: only };
+  }
+
+  #keptDifferenceOf({ owner, informers, calls, notes }: Sync, real: readonly Write[], model: readonly Write[]) {
+    if (owner === null) return undefined;
+    return keptDifferenceOf({
+      controller: this.#model.name,
+      config: this.config,
+      owner,
+      before: cachesOf(informers),
+      after: cachesOf(this.#informers),
+      calls,
+      notes,
+      real: real.map(({ request }) => request),
+      model: model.map(({ request }) => request),
+    });
   }
 }

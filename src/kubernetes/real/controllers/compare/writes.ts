@@ -65,11 +65,12 @@ export function fieldsOf(request: ApiRequest, [from, to]: readonly [Micros, Micr
   return fields;
 }
 
-/** Names an item of a list. The order of conditions, tolerations and UIDs means nothing. */
+/** Names an item of a list. The order of conditions, tolerations, volumes and UIDs means nothing. */
 function labelOf(path: string, item: unknown, index: number): string {
   if (typeof item === "string" && path.includes("uncountedTerminatedPods")) return item;
   if (!isObject(item)) return String(index);
   if (path.endsWith("conditions")) return String(item["type"]);
+  if (path.endsWith("volumes")) return String(item["name"]);
   return path.endsWith("tolerations") ? `${item["key"]}:${item["effect"]}` : String(index);
 }
 

@@ -1,0 +1,92 @@
+import { expect, test } from "vitest";
+import { note } from "../../../../../models/controllers/daemonset/notes.ts";
+import { daemonSet, replicaSet, statefulSet } from "../../../../../models/controllers/testing/objects.ts";
+import { emptyOrderedMap, mapSet } from "../../../../../models/kernel/index.ts";
+import { NO_EXPECTATIONS, setExpectations } from "../../../../../models/machinery/client/expectations.ts";
+import {
+  createRequest,
+  deleteRequest,
+  patchRequest,
+  updateRequest,
+} from "../../../../../models/machinery/client/requests.ts";
+import { CacheView } from "../../../../../models/machinery/client/view.ts";
+import { keyOf, withMeta } from "../../../../../models/machinery/meta.ts";
+import { resourceOfKind } from "../../../../../models/machinery/resources.ts";
+import { failure, objectResponse, statusResponse } from "../../../../../models/machinery/status.ts";
+import type { Loose } from "../../../../../properties/cluster/testing.ts";
+import { keptDifferenceOf } from "./kept-differences.ts";
+
+const caches =
+  (...all: Loose[]) =>
+  (resource: string) => {
+    const own = all.filter(({ apiVersion, kind }) => resourceOfKind(apiVersion, kind).name === resource);
+    const objects = own.reduce((map, one) => mapSet(map, keyOf(one), one), emptyOrderedMap());
+    return new CacheView({ objects } as Loose, true, "1");
+  };
+
+const objectOf = (kind: string, name: string, metadata = {}): Loose => ({
+  apiVersion: "v1",
+  kind,
+  metadata: { name, namespace: "default", resourceVersion: "1", ...metadata },
+});
+
+const SET = statefulSet("db", { replicas: 1, volumeClaimTemplates: [{ metadata: { name: "data" }, spec: {} }] });
+const CLAIM = objectOf("PersistentVolumeClaim", "data-db-0");
+const LATER = withMeta(CLAIM, { resourceVersion: "2" });
+const DELETE = deleteRequest("pods", "default", "db-1");
+
+/** Returns the name of the difference that explains a sync in which only the model deletes a pod, unless `parts` differ. */
+function nameOf(owner: Loose, parts: Loose): string | undefined {
+  const usual = { before: caches(), after: caches(), calls: [], notes: new Map(), real: [], model: [DELETE] };
+  return keptDifferenceOf({ controller: owner.kind.toLowerCase(), owner, ...usual, ...parts })?.name;
+}
+
+test("the write of a claim is explained only if the cache has changed before it", () => {
+  const changed = { before: caches(CLAIM), after: caches(LATER) };
+  expect(nameOf(SET, { ...changed, real: [updateRequest(LATER)] })).toMatch("reads its claims only once");
+  expect(nameOf(SET, { ...changed, model: [updateRequest(CLAIM)] })).toMatch("reads its claims only once");
+  expect(nameOf(SET, { ...changed, real: [updateRequest(CLAIM)] })).toBeUndefined();
+  expect(nameOf(SET, { ...changed, real: [updateRequest(CLAIM)], model: [updateRequest(CLAIM)] })).toBeUndefined();
+});
+
+test("a repeated update explains a sync only if it fails", () => {
+  const call = (response: Loose) => ({ request: updateRequest(CLAIM), response, isTaken: true });
+  const done = call(objectResponse(LATER));
+  expect(nameOf(SET, { calls: [done, call(null)] })).toMatch("no repeated or empty updates");
+  expect(nameOf(SET, { calls: [done, done] })).toBeUndefined();
+  expect(nameOf(SET, { calls: [call(null)] })).toBeUndefined();
+});
+
+test("a claim that is being deleted explains a sync only if its pod has not started", () => {
+  const going = withMeta(CLAIM, { deletionTimestamp: "2026-01-01T00:00:00Z" });
+  const running = { ...objectOf("Pod", "db-0", { labels: { app: "db" } }), status: { phase: "Running" } };
+  expect(nameOf(SET, { before: caches(going) })).toMatch("past a claim that is being deleted");
+  expect(nameOf(SET, { before: caches(going, running) })).toBeUndefined();
+  expect(nameOf(SET, { before: caches(going), real: [DELETE] })).toBeUndefined();
+});
+
+test("an adoption explains the sync of a DaemonSet, unless only one of the two makes an adoption that was due", () => {
+  const set = daemonSet("agent");
+  const before = caches(objectOf("Pod", "orphan", { labels: { app: "agent" } }));
+  const real = [patchRequest("pods", "default", "orphan", { metadata: { ownerReferences: [] } })];
+  expect(nameOf(set, { before })).toMatch("adopts and releases pods only once");
+  expect(nameOf(set, { real })).toMatch("adopts and releases pods only once");
+  expect(nameOf(set, { before, real })).toBeUndefined();
+  expect(nameOf(set, {})).toBeUndefined();
+});
+
+test("the expectations of a DaemonSet explain a sync only if they lack nothing but deletions", () => {
+  const expecting = (creations: number) => {
+    const expectations = setExpectations(NO_EXPECTATIONS, "default/agent", creations, ["default/a"], 0);
+    return nameOf(daemonSet("agent"), { notes: new Map([[note.expectationsUnmet, { expectations }]]) });
+  };
+  expect(expecting(0)).toMatch("waits for each pod that it has deleted");
+  expect(expecting(1)).toBeUndefined();
+});
+
+test("the hash of a new ReplicaSet explains a sync only if the name is taken", () => {
+  const refused = (response: Loose) =>
+    nameOf({ kind: "Deployment" }, { calls: [{ request: createRequest(replicaSet("web-1")), response }] });
+  expect(refused(statusResponse(failure("AlreadyExists", 409, "taken")))).toMatch("another hash");
+  expect(refused(null)).toBeUndefined();
+});
