@@ -17,7 +17,7 @@ const PROBLEMS_MAX = 8;
 /** The maximum number of problems whose undecided runs are listed. */
 const EXPLAINED_MAX = 3;
 /** The maximum number of reasons for undecided runs, and of errors, that are listed individually. */
-const EXAMPLES_MAX = 4;
+const EXAMPLES_MAX = 3;
 /** The maximum size of a stack or of a program's output, in a report that is not verbose. */
 const OUTPUT_MAX = { lines: 20, length: 400 };
 

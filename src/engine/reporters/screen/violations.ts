@@ -17,7 +17,7 @@ const SENTENCES_MAX = 4;
 const SENTENCE_LENGTH_MAX = 400;
 /** The paragraphs of a violation that comes too late for a story. */
 const LATE_MAX = { paragraphs: 2, length: 180 };
-const STORY_LINES_MAX = 40;
+const STORY_LINES_MAX = 36;
 const STORY_WIDTH_MAX = 120;
 
 interface Found {
