@@ -210,7 +210,7 @@ describe.skipIf(!HAS_GO)("a Go package", () => {
     const failure = JSON.parse(readFileSync(file, "utf8")) as Failure;
     expect(failure.binaries).toEqual({ "example.com/app": hash });
     writeFileSync(file, JSON.stringify({ ...failure, binaries: { "example.com/app": "0".repeat(64) } }));
-    const { stdout: replayed } = await seatrial(["replay", file, "--suites", simulation, "--trace"]);
+    const { stdout: replayed } = await seatrial(["replay", file, "--suites", simulation, "--trace", "--verbose"]);
     expect(replayed).toContain("locked: true 1.2");
     expect(replayed).toContain(`another binary of example.com/app: 000000000000; this is ${hash.slice(0, 12)}.`);
     expect(replayed).toContain("The run is the same as the recorded one.");
