@@ -98,9 +98,9 @@ describe("a test", () => {
 
   longTest("fails if no run reaches a situation", async () => {
     await expect(trial([sometimes("three commit", (nodes) => committed(nodes) > 2)])).rejects.toThrow(
-      "none of 12 runs reached trial/three-commit",
+      'none of 12 runs reached "three commit"',
     );
-    await expect(trial([sometimes("never", () => false)], 5)).rejects.toThrow("none of 5 runs reached trial/never");
+    await expect(trial([sometimes("never", () => false)], 5)).rejects.toThrow('none of 5 runs reached "never"');
     await trial([sometimes("two commit", (nodes) => committed(nodes) === 2)]);
   });
 
@@ -114,7 +114,7 @@ describe("a test", () => {
   ])("takes a failed %s for a violation, and shrinks it", async (_name, check, message) => {
     for (const property of [always<TwoPhaseCommit>("none", check), eventually<TwoPhaseCommit>("none", check)]) {
       await expect(trial([property])).rejects.toThrow(
-        /VIOLATED[\s\S]*✗ trial\/none[\s\S]*Replay: npx seatrial replay --inline \S+ .*--check/,
+        /✗ none \(src\/vitest\.test\.ts:\d+\)[\s\S]*Replay: npx seatrial replay --inline \S+ .*--check.*\nVerdict: VIOLATED/,
       );
       if (property.kind === "always") await expect(trial([property])).rejects.toThrow(message);
     }
