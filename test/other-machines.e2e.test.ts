@@ -56,7 +56,62 @@ async function startRedis(): Promise<string> {
   return redis.url;
 }
 
+const THROWS = 'throw new Error("no system")';
+const HANGS = "for (;;)";
+
+/**
+ * Gives the project a sound election whose runs execute a statement on a machine with `STORAGE=memory`. By default,
+ * only the runs of a fingerprint do, so that all other runs hold.
+ */
+function breakRuns(statement: string, condition = 'new Error().stack.includes("fingerprintOf")'): void {
+  const simulation = readFileSync(project.at("simulation.mjs"), "utf8").replace("simulate(", "const suite = simulate(");
+  project.write({
+    "machine.mjs": readFileSync(project.at("machine.mjs"), "utf8").replace("[] :", '["votedFor"] :'),
+    "simulation.mjs": `${simulation}
+      const { system } = suite;
+      suite.system = (scenario) => {
+        if (process.env.STORAGE === "memory" && ${condition}) ${statement};
+        return system(scenario);
+      };`,
+  });
+}
+
+const unwrapped = (text: string) => text.replace(/\s+/g, " ");
+
 describe.skipIf(!HAS_REDIS)("a queue", () => {
+  test("does not pass if neither the command nor its worker has a fingerprint", async () => {
+    breakRuns(THROWS);
+    const url = await startRedis();
+    on("memory", ["worker", url, "--workers", "1"]);
+    const { status, stdout } = await on("memory", campaign("queued", "--queue", url, "--runs", "2")).finished;
+    expect(status, stdout).toBe(3);
+    expect(unwrapped(stdout)).toContain("the same system, because the first runs all end with an error");
+    expect(resultOf("queued")).toMatchObject({ runs: 2, faults: [] });
+  });
+
+  test("reports the errors of a system that is broken on every machine", async () => {
+    breakRuns(THROWS, "true");
+    const url = await startRedis();
+    on("memory", ["worker", url, "--workers", "1"]);
+    const { status, stdout, stderr } = await on("memory", campaign("queued", "--queue", url, "--runs", "2")).finished;
+    expect([status, stdout], stderr).toEqual([4, expect.stringContaining("no system")]);
+    expect(stdout).not.toContain("fingerprint");
+  });
+
+  test("says why its only worker was refused, and that it waits for another", async () => {
+    breakRuns(THROWS);
+    const url = await startRedis();
+    on("memory", ["worker", url, "--workers", "1"]);
+    let said = "";
+    on("disk", campaign("queued", "--queue", url), (text) => {
+      said = text;
+    });
+    const waiting = "No worker can help. The command waits for another one until you interrupt it.";
+    await expect.poll(() => said, { timeout: 120_000 }).toMatch(/No worker (can help|is left)/);
+    expect(said).toContain("the first runs all end with an error on the worker, but not in the command");
+    expect(said).toContain(waiting);
+  });
+
   test("takes runs only from a worker that has the same system as the command", async () => {
     const url = await startRedis();
     const worker = ["worker", url, "--workers", "1"];
@@ -94,6 +149,25 @@ test("report adds up only shards that have tested the same system", async () => 
     return (await inProcess(["report", "first.json", "second.json"], project.at("reports"))).status;
   };
   expect([await statusWith("disk"), await statusWith("memory")]).toEqual([2, 0]);
+});
+
+test("report does not pass shards whose fingerprints have timed out", async () => {
+  breakRuns(HANGS);
+  const options = ["--runs", "2", "--run-timeout", "700ms"];
+  await on("memory", campaign("first", "--shard", "1/2", ...options)).finished;
+  await on("memory", campaign("second", "--shard", "2/2", ...options)).finished;
+  const report = () => inProcess(["report", "first.json", "second.json", "--exit-code"], project.at("reports"));
+  const { status, stdout } = await report();
+  expect(status, stdout).toBe(3);
+  expect(unwrapped(stdout)).toContain("the first runs together take longer than 3 times the --run-timeout of 0.7 s");
+
+  // Earlier versions stored a word in place of the fingerprint.
+  for (const name of ["first", "second"]) {
+    const result = resultOf(name);
+    const suites = result.suites.map((suite) => ({ ...suite, obligations: {}, fingerprint: "unfinished" }));
+    project.write({ [`reports/${name}.json`]: JSON.stringify({ ...result, suites }) });
+  }
+  expect(await report()).toMatchObject({ status: 3, stdout: expect.stringContaining("no fingerprint") });
 });
 
 describe("a damaged cache", () => {

@@ -62,6 +62,13 @@ export const OBLIGATIONS = {
     sizeMin: "part",
     reason: (share) => `the totals do not add up: ${share} have a result`,
   },
+  "system/identified": {
+    text: "A shard or a queue's command has a fingerprint, which shows whether other machines test the same system.",
+    remedy: "Raise --run-timeout if the runs are slow. To see an error, use run without --shard, --queue and --search.",
+    unmet: "undecided",
+    sizeMin: "part",
+    reason: (cause) => `no fingerprint shows that all machines test the same system, because ${cause}`,
+  },
   "runs/past-preexisting": {
     text: "With --base and at least ten runs, three quarters of them meet no pre-existing violation.",
     remedy: "Fix the pre-existing violation, or record it as a known finding.",

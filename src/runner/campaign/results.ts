@@ -1,13 +1,25 @@
 /** Reads and merges the result files that `run` has written. */
+import { countOf } from "../../engine/checkers/obligations.ts";
 import { SourceMismatchError } from "../../engine/harness/results/code-coverage.ts";
-import { type CampaignResult, CampaignResultSchema } from "../../engine/harness/results/result.ts";
+import { type CampaignResult, CampaignResultSchema, type SuiteResult } from "../../engine/harness/results/result.ts";
 import { mergeShards } from "../../engine/harness/verdict/shards.ts";
 import { joinNames, printable } from "../../engine/narration/text.ts";
 import { readDocumentAs } from "../loader/document.ts";
 import { UsageError } from "../loader/usage-error.ts";
 
 export function readResult(path: string): CampaignResult {
-  return readDocumentAs(path, "a result").decode(CampaignResultSchema);
+  const result = readDocumentAs(path, "a result").decode(CampaignResultSchema);
+  return { ...result, suites: result.suites.map(withoutPlaceholder) };
+}
+
+/** Earlier versions stored the word `unfinished` in place of a fingerprint that they could not take. */
+function withoutPlaceholder(suite: SuiteResult): SuiteResult {
+  const { fingerprint, ...rest } = suite;
+  if (fingerprint !== "unfinished") return suite;
+  return {
+    ...rest,
+    obligations: { ...rest.obligations, ...countOf("system/identified", "the first runs do not end") },
+  };
 }
 
 /** Whether a campaign has measured lines and branches. */

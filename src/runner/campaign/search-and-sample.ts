@@ -45,8 +45,11 @@ function withSamples(searched: SuiteResult, { result: sampled, faults }: SuiteOu
   const wallSeconds = searched.wallSeconds + sampled.wallSeconds;
   const reached = Object.keys(sampled.reached).filter((id) => sampled.reached[id]! > 0);
   // Runs can show that a condition works, but they do not meet the obligations of the searches.
-  const ofConditions = Object.entries(sampled.obligations ?? {}).filter(([key]) => /^(property|condition)\//.test(key));
-  const obligations = joinCounts([searched.obligations, Object.fromEntries(ofConditions)]);
+  // On a queue, they need a fingerprint too.
+  const shared = Object.entries(sampled.obligations ?? {}).filter(([key]) =>
+    /^(property|condition|system)\//.test(key),
+  );
+  const obligations = joinCounts([searched.obligations, Object.fromEntries(shared)]);
   return {
     ...searched,
     ...(obligations !== undefined && { obligations }),

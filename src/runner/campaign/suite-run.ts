@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { performance } from "node:perf_hooks";
-import { type ObligationCounts, unmetCounts } from "../../engine/checkers/obligations.ts";
+import { joinCounts, type ObligationCounts, unmetCounts } from "../../engine/checkers/obligations.ts";
 import {
   BatchCollector,
   type CampaignPlan,
@@ -28,7 +28,7 @@ import { failureOf, fileReplayCommand, foundRunOf, type OutputFiles, originIn } 
 import type { CorpusEntry } from "../loader/corpus.ts";
 import { type Progress, progressOf, secondsSince } from "../progress.ts";
 import { ReplayCommands, type ReplaySettings } from "../replay/command.ts";
-import { takeFingerprint } from "../tasks/fingerprint.ts";
+import { hashOf, obligationsOf, takeFingerprint } from "../tasks/fingerprint.ts";
 import type { TaskRunner } from "../tasks/tasks.ts";
 import {
   type CampaignBackend,
@@ -131,8 +131,11 @@ export async function runSuite(
 async function withFingerprint(run: SuiteRun, outcome: SuiteOutcome): Promise<SuiteOutcome> {
   const { pool, plan, modules, runSecondsMax, signal } = run;
   if (plan.shard.of === 1 || modules.length === 0 || signal.aborted) return outcome;
-  const fingerprint = await takeFingerprint(pool, plan, runSecondsMax, signal);
-  return fingerprint === null ? outcome : { ...outcome, result: { ...outcome.result, fingerprint } };
+  const taken = await takeFingerprint(pool, plan, runSecondsMax, signal);
+  const fingerprint = hashOf(taken);
+  const obligations = joinCounts([outcome.result.obligations, obligationsOf(taken)]);
+  const result = { ...outcome.result, ...(fingerprint && { fingerprint }), ...(obligations && { obligations }) };
+  return { ...outcome, result: { ...result, verdict: decideSuite(result, { ...outcome, shard: plan.shard }).verdict } };
 }
 
 async function runPhases(

@@ -2,6 +2,7 @@ import { createHash } from "node:crypto";
 import { deflateRawSync, inflateRawSync } from "node:zlib";
 import type { BatchResult, CampaignPlan } from "../../engine/harness/campaign/campaign.ts";
 import type { CoverageSettings } from "../coverage/settings.ts";
+import type { Fingerprint } from "../tasks/fingerprint.ts";
 import type { BatchOptions } from "../workers/batch-runner.ts";
 import type { PackedHits } from "./batch-hits.ts";
 import { KEY_PREFIX } from "./connection.ts";
@@ -15,7 +16,7 @@ export interface CampaignSpec {
   /** The implementation of each service that has several, by host. */
   readonly engines?: Readonly<Record<string, string>>;
   /** For the user's own simulations: the fingerprint of the system that the command has. A worker needs the same. */
-  readonly fingerprint?: string;
+  readonly fingerprint?: Fingerprint;
   /** The fixed number of runs per batch, so that a restarted command recognizes the batches that are already done. */
   readonly batchRuns: number;
   /** The coverage settings. If absent, coverage is not measured. */

@@ -1,4 +1,5 @@
 import { performance } from "node:perf_hooks";
+import { joinCounts, OBLIGATIONS } from "../../engine/checkers/obligations.ts";
 import {
   BatchCollector,
   type CampaignPlan,
@@ -17,10 +18,11 @@ import { coverageOfSuite } from "../campaign/coverage.ts";
 import { toCoverage } from "../coverage/hits.ts";
 import { readCoverageSettings } from "../coverage/settings.ts";
 import { PROJECT_ROOT } from "../loader/project.ts";
+import { UsageError } from "../loader/usage-error.ts";
 import { outsidePromiseJobs } from "../outside-promises.ts";
 import { secondsSince } from "../progress.ts";
 import { finishViolation, type ShrinkControl } from "../replay/shrinking.ts";
-import { takeFingerprint } from "../tasks/fingerprint.ts";
+import { type Fingerprint, hashOf, obligationsOf, takeFingerprint } from "../tasks/fingerprint.ts";
 import { programProcessesOf } from "../tasks/recorded.ts";
 import type { FinishedViolation, FinishTask } from "../tasks/tasks.ts";
 import { type BatchRunner, LocalBatchRunner } from "../workers/batch-runner.ts";
@@ -57,7 +59,7 @@ export class Coordinator implements CampaignBackend {
   readonly #needs: WorkerRequirements;
   readonly #campaigns: string[] = [];
   readonly #coverage = new Map<string, readonly FileCoverage[]>();
-  readonly #fingerprints = new Map<string, string>();
+  readonly #fingerprints = new Map<string, Fingerprint>();
   #threads = 0;
 
   constructor(connection: QueueConnection, channel: Channel, options: CoordinatorOptions) {
@@ -135,16 +137,21 @@ export class Coordinator implements CampaignBackend {
     };
     const outcome = await runCampaign(runner, plan, { ...options, onBatch }).finally(() => runner.dismiss());
     if (restoreLayouts) await this.#keepCoverage(plan.suite, restoreLayouts(runner.takeHits()));
+    const { sums } = outcome.tally;
+    sums.obligations = joinCounts([sums.obligations, obligationsOf(fingerprint)]);
     return outcome;
   }
 
   /** Returns null for the built-in suites, which their sources identify, and after an interrupt. */
-  async #fingerprintOf(plan: CampaignPlan, { runSecondsMax, signal }: CampaignOptions): Promise<string | null> {
-    const { own, pool } = this.#options;
+  async #fingerprintOf(plan: CampaignPlan, { runSecondsMax, signal }: CampaignOptions): Promise<Fingerprint | null> {
+    const { own, pool, say } = this.#options;
     if (own.modules.length === 0) return null;
     // These runs do not count for coverage.
     const { value } = await pool.measure(() => takeFingerprint(pool, plan, runSecondsMax, signal));
     if (value !== null) this.#fingerprints.set(plan.suite, value);
+    // The campaign still runs, because a system that is broken on every machine needs the report of its errors.
+    if (value?.kind === "missing")
+      say(`! ${plan.suite} cannot pass: ${OBLIGATIONS["system/identified"].reason(value.cause)}`);
     return value;
   }
 
@@ -194,9 +201,9 @@ export class Coordinator implements CampaignBackend {
   async finish(task: FinishTask, control?: ShrinkControl): Promise<FinishedViolation> {
     const { redis } = this.#connection;
     const { own } = this.#options;
-    const fingerprint = this.#fingerprints.get(task.suite);
+    const fingerprint = hashOf(this.#fingerprints.get(task.suite) ?? null);
     const key = REDIS_KEYS.finished(contentHash({ task, own, fingerprint, needs: this.#needs }));
-    // A suite has no fingerprint if a corpus file has ended its campaign before the first generated run.
+    // A suite also lacks a fingerprint if a corpus file has ended its campaign before the first generated run.
     const isIdentified = own.modules.length === 0 || fingerprint !== undefined;
     const known = isIdentified && redis.status === "ready" ? await redis.get(key).catch(ignoreRefusal) : null;
     if (known !== null) return decompress<FinishedViolation>(known);
@@ -309,10 +316,7 @@ export async function openCoordinator(
   let channel: Channel | null = null;
   try {
     channel = await Channel.open(connection.redis);
-    // Generate one scenario per suite first, because some suites bundle their programs only on their first run.
-    if (modules.length > 0)
-      for (const { suite, plan } of plans)
-        programProcessesOf(suite, await outsidePromiseJobs(suite, () => scenarioOf(suite, plan, 0)));
+    if (modules.length > 0) for (const { suite, plan } of plans) await bundlePrograms(suite, plan);
     const suites = plans.map(({ suite }) => suite);
     const real = suites.flatMap((suite) => realOf(suite) ?? []);
     const { own, parcel: bundle } = await packUserCode({ modules, real, findings, results });
@@ -327,6 +331,16 @@ export async function openCoordinator(
     channel?.close();
     connection.redis.disconnect();
     throw toUsageError(error, connection.shown);
+  }
+}
+
+/** Builds the system of the first run, because some suites bundle their programs only then. */
+async function bundlePrograms(suite: AnySuite, plan: CampaignPlan): Promise<void> {
+  try {
+    programProcessesOf(suite, await outsidePromiseJobs(suite, () => scenarioOf(suite, plan, 0)));
+  } catch (error) {
+    if (error instanceof UsageError) throw error;
+    // The campaign reports the error, with a way to replay it.
   }
 }
 

@@ -77,7 +77,7 @@ export class RemoteBatchRunner implements BatchRunner {
   #refused: { readonly since: number; readonly last: number } | null = null;
   #hadWorkers = false;
   #calls = 0;
-  #reported = 0;
+  #reported: string | null = null;
 
   constructor(connection: QueueConnection, channel: Channel, campaign: string, options: RemoteRunnerOptions) {
     const { redis, bullmq } = connection;
@@ -229,7 +229,10 @@ export class RemoteBatchRunner implements BatchRunner {
   #receive(message: Message): void {
     if (message.campaign !== this.#campaign) return;
     if (message.kind === "here") this.#workers.set(message.worker, { threads: message.threads, heardAt: this.#calls });
-    if (message.kind !== "refusal" || this.#refusals.has(message.worker)) return;
+    if (message.kind !== "refusal") return;
+    // A worker announces itself before it has compared its system.
+    this.#workers.delete(message.worker);
+    if (this.#refusals.has(message.worker)) return;
     this.#refusals.set(message.worker, message.why);
     this.#options.say(`! ${message.worker} cannot help: ${message.why}`);
   }
@@ -238,14 +241,21 @@ export class RemoteBatchRunner implements BatchRunner {
   #reportWorkers(): void {
     for (const [worker, { heardAt }] of this.#workers)
       if (this.#calls - heardAt > CALLS_MISSED_MAX) this.#workers.delete(worker);
+    this.#hadWorkers ||= this.#workers.size > 0;
+    const line = this.#describeWorkers();
+    if (line !== null && line !== this.#reported) this.#options.say(line);
+    this.#reported = line;
+  }
+
+  /** Returns null while the first workers may still be on their way. */
+  #describeWorkers(): string | null {
     const { size } = this.#workers;
-    this.#hadWorkers ||= size > 0;
-    if (size === 0 && this.#calls === NO_WORKER_CALLS)
-      this.#options.say(`There is no worker yet. On each machine: npx seatrial worker ${this.#connection.shown}`);
-    if (size === this.#reported) return;
-    this.#reported = size;
-    this.#options.say(
-      size === 0 ? "No worker is left" : `${pluralize(size, "worker")} with ${pluralize(this.threads, "thread")}`,
-    );
+    if (size > 0) return `${pluralize(size, "worker")} with ${pluralize(this.threads, "thread")}`;
+    const advice = `On each machine: npx seatrial worker ${this.#connection.shown}`;
+    const until = Number.isFinite(this.#options.secondsMax) ? "its --time is over" : "you interrupt it";
+    if (this.#refusals.size > 0)
+      return `No worker can help. The command waits for another one until ${until}. ${advice}`;
+    if (this.#hadWorkers) return "No worker is left";
+    return this.#calls < NO_WORKER_CALLS ? null : `There is no worker yet. ${advice}`;
   }
 }

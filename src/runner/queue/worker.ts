@@ -10,7 +10,7 @@ import { unlessAborted } from "../abort.ts";
 import type { CoverageSettings } from "../coverage/settings.ts";
 import { PROJECT_ROOT } from "../loader/project.ts";
 import { UsageError } from "../loader/usage-error.ts";
-import { takeFingerprint } from "../tasks/fingerprint.ts";
+import { type Fingerprint, hashOf, takeFingerprint } from "../tasks/fingerprint.ts";
 import { LocalBatchRunner } from "../workers/batch-runner.ts";
 import { WorkerPool } from "../workers/pool.ts";
 import { packHits } from "./batch-hits.ts";
@@ -45,8 +45,8 @@ const STALLED_CHECK_MS = 1000;
 /** The number of times a batch may be lost with its worker before that counts as an error. */
 const LOSSES_MAX = 10;
 
-const OTHER_SYSTEM =
-  "its first runs differ from those of the command. Give both the same environment variables, let Git track every file that the simulation reads, and try --self-check";
+const SAME_SYSTEM_ADVICE =
+  "Give both the same environment variables, let Git track every file that the simulation reads, and try --self-check";
 
 /** Runs simulations for campaigns on a queue, one campaign after the other. */
 export class QueueWorker {
@@ -118,9 +118,11 @@ export class QueueWorker {
     const presence = this.#announce(campaign, () => busy > 0);
     try {
       const pool = await whileBusy(() => this.#poolFor(spec));
-      if (!(await whileBusy(() => this.#hasSameSystem(spec, pool)))) {
+      const difference = await whileBusy(() => this.#differenceFrom(spec, pool));
+      if (difference !== null) {
         await pool.close();
-        if (!this.#options.signal.aborted) this.#refuse(campaign, `${spec.plan.suite}: ${OTHER_SYSTEM}`);
+        if (!this.#options.signal.aborted)
+          this.#refuse(campaign, `${spec.plan.suite}: ${difference}. ${SAME_SYSTEM_ADVICE}`);
         return;
       }
       const runner = new LocalBatchRunner(pool, spec.plan, spec.making);
@@ -157,14 +159,14 @@ export class QueueWorker {
     }
   }
 
-  /** Whether this machine makes the same runs as the command does. */
-  async #hasSameSystem({ coverage, ...spec }: CampaignSpec, pool: WorkerPool): Promise<boolean> {
-    if (spec.fingerprint === undefined) return true;
+  /** Says how the first runs on this machine differ from those of the command, or returns null. */
+  async #differenceFrom({ coverage, ...spec }: CampaignSpec, pool: WorkerPool): Promise<string | null> {
+    if (spec.fingerprint === undefined) return null;
     // Code that runs only once in each thread must be left to a batch, which reports its coverage.
     const own = coverage === undefined ? pool : await this.#poolFor(spec, 1);
     const fingerprint = await takeFingerprint(own, spec.plan, spec.making.runSecondsMax, this.#options.signal);
     if (own !== pool) await own.close();
-    return fingerprint === spec.fingerprint;
+    return fingerprint === null ? "it was interrupted" : describeDifference(fingerprint, spec.fingerprint);
   }
 
   /** Returns a pool of threads that have loaded the suite of a campaign. */
@@ -239,6 +241,14 @@ export class QueueWorker {
     });
     return { over, end };
   }
+}
+
+/** Returns null if both have the same hash, or if neither has one. In the second case, the campaign cannot pass. */
+function describeDifference(ofWorker: Fingerprint, ofCommand: Fingerprint): string | null {
+  if (hashOf(ofWorker) === hashOf(ofCommand)) return null;
+  if (ofWorker.kind === "missing") return `${ofWorker.cause} on the worker, but not in the command`;
+  if (ofCommand.kind === "missing") return `${ofCommand.cause} in the command, but not on the worker`;
+  return "its first runs differ from those of the command";
 }
 
 /**

@@ -2,6 +2,7 @@
  * Identifies the system that a user's simulation tests on this machine. Equal sources do not, because a simulation may
  * read environment variables, or files that Git ignores.
  */
+import { type ObligationCounts, unmetCounts } from "../../engine/checkers/obligations.ts";
 import { type CampaignPlan, scenarioOf } from "../../engine/harness/campaign/campaign.ts";
 import { runScenario } from "../../engine/harness/run/run.ts";
 import type { AnySuite } from "../../engine/harness/suite/suite.ts";
@@ -13,34 +14,48 @@ import type { TaskRunner } from "./tasks.ts";
 /** The most runs and events of a fingerprint. Those of programs and clusters cost far more than those of machines. */
 const BUDGETS = { ofMachines: { runs: 100, events: 50_000 }, ofOthers: { runs: 3, events: 10_000 } };
 
-/** The fingerprint of a system whose first runs kill their worker or never end. Its campaign reports that error. */
-const UNFINISHED = "unfinished";
+/** The hash of a system's first runs, or the reason why none of them has a trace. Only a hash identifies a system. */
+export type Fingerprint =
+  | { readonly kind: "hash"; readonly hash: string }
+  | { readonly kind: "missing"; readonly cause: string };
+
+export function hashOf(fingerprint: Fingerprint | null): string | undefined {
+  return fingerprint?.kind === "hash" ? fingerprint.hash : undefined;
+}
+
+/** Returns the obligation that keeps a campaign on several machines from passing if it has no fingerprint. */
+export function obligationsOf(fingerprint: Fingerprint | null): ObligationCounts {
+  return unmetCounts("system/identified", fingerprint?.kind === "missing" ? [fingerprint.cause] : []);
+}
 
 /**
  * Hashes the properties of a suite, and the traces and verdicts of the first generated runs of a campaign. Every shard
  * makes the same runs for it.
  */
-export function fingerprintOf(suite: AnySuite, { plan }: PlanTask): string {
+export function fingerprintOf(suite: AnySuite, { plan }: PlanTask): Fingerprint {
   const budget = suite.walks === undefined ? BUDGETS.ofOthers : BUDGETS.ofMachines;
   // The run numbers of `verify` stand for searches.
   const runs = Math.min(budget.runs, plan.verification === undefined ? plan.runs : budget.runs);
-  const facts = suite.properties.map(({ id, kind }) => `${id} ${kind}`);
+  const summaries: (string | null)[] = [];
   for (let run = 0, left = budget.events; run < runs && left > 0; run++) {
     const { events, text } = summarizeRun(suite, plan, run, left);
-    facts.push(text);
+    summaries.push(text);
     left -= events;
   }
-  return hashTexts(facts);
+  if (summaries.length > 0 && summaries.every((text) => text === null))
+    return { kind: "missing", cause: "the first runs all end with an error" };
+  const properties = suite.properties.map(({ id, kind }) => `${id} ${kind}`);
+  return { kind: "hash", hash: hashTexts([...properties, ...summaries.map((text) => text ?? "error")]) };
 }
 
-/** The summary has no message, because one may contain a path of this machine. */
+/** The text is null after an error. It has no message, because one may contain a path of this machine. */
 function summarizeRun(suite: AnySuite, plan: CampaignPlan, run: number, eventsMax: number) {
   try {
     const { hash, events, verdict, reached } = runScenario(suite, scenarioOf(suite, plan, run), { eventsMax });
     const end = verdict.kind === "violated" ? verdict.violation.property : verdict.kind;
     return { events, text: [hash, end, ...reached].join(" ") };
   } catch {
-    return { events: 0, text: "error" };
+    return { events: 0, text: null };
   }
 }
 
@@ -50,8 +65,14 @@ export async function takeFingerprint(
   plan: CampaignPlan,
   runSecondsMax: number,
   signal: AbortSignal,
-): Promise<string | null> {
-  const limit = AbortSignal.any([signal, timeLimit(BUDGETS.ofOthers.runs * runSecondsMax)]);
-  const fingerprint = await pool.run("fingerprint", { suite: plan.suite, plan }, limit).catch(() => UNFINISHED);
+): Promise<Fingerprint | null> {
+  const { runs } = BUDGETS.ofOthers;
+  const limit = AbortSignal.any([signal, timeLimit(runs * runSecondsMax)]);
+  const late = `together take longer than ${runs} times the --run-timeout of ${runSecondsMax} s`;
+  const fingerprint = await pool
+    .run("fingerprint", { suite: plan.suite, plan }, limit)
+    .catch(
+      (): Fingerprint => ({ kind: "missing", cause: `the first runs ${limit.aborted ? late : "end their worker"}` }),
+    );
   return signal.aborted ? null : fingerprint;
 }

@@ -236,7 +236,7 @@ const HASH_FIELDS = {
   hash: described(Schema.String, "A hash of the trace hashes of all generated runs, in order."),
   fingerprint: optional(
     Schema.String,
-    "A hash of the properties and of the first runs of the whole campaign. Only a part of a campaign with the user's own simulations has it, and `seatrial report` refuses parts in which it differs.",
+    "A hash of the properties and of the first runs of the whole campaign. Only a part of a campaign with the user's own simulations has it, and `seatrial report` refuses parts in which it differs. A part whose first runs give no hash lacks it, and is undecided.",
   ),
   runHashes: optional(
     Schema.String,
