@@ -1,6 +1,6 @@
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { afterAll, afterEach, beforeAll, expect, test, vi } from "vitest";
-import { type Finished, Reports, seatrial } from "../../../test/cli.ts";
+import { type Finished, inProcess, Reports, seatrial } from "../../../test/cli.ts";
 
 interface Entry {
   readonly id: string;
@@ -115,6 +115,29 @@ test("after a violation without mutants, only the runs that hold test them", asy
   expect(stdout).toMatch(/^Verdict: VIOLATED without any mutant.* kill 1 of 2 mutants/m);
   expect(stderr).toMatch(/Continuing with the [1-3]?\d runs in which all properties hold/);
   expect(status).toBe(1);
+});
+
+test("in the README's file with a machine and its simulation, only the machine is mutated", async () => {
+  const readme = readFileSync(new URL("../../../README.md", import.meta.url), "utf8");
+  const example = /^\/\/ election\.mjs\n.*?(?=^```)/ms.exec(readme)![0];
+  // The property gets a function of its own, which has mutants.
+  const source = example
+    .replace("durable: []", 'durable: ["votedFor"]')
+    .replace(/\(nodes\) => .* <= 1/, "hasOneLeader")
+    .replace(
+      "simulate(",
+      "const hasOneLeader = (nodes) => nodes.filter(({ state }) => state.isLeader).length <= 1;\n$&",
+    );
+  writeFileSync(reports.at("election.mjs"), source);
+  const inProject = (...args: string[]) =>
+    inProcess(["mutate", "election.mjs", "--workers", "1", ...args], reports.path);
+  const listed = await inProject("--list");
+  expect(listed).toMatchObject({ status: 0, stdout: expect.stringContaining("turn.state.votedFor = from; → {}") });
+  expect(listed.stdout).not.toContain("<= 1");
+  expect((await inProject("--list", "--files", "election.mjs")).stdout).toContain("<= 1");
+  const { status, stdout } = await inProject("--runs", "2", "--sample", "1", "--no-shrink");
+  expect([status, stdout]).toEqual([0, expect.stringContaining("Tried 1 of 15 mutants")]);
+  expect(stdout).toContain("Not mutated: the code of election.mjs outside its machines.");
 });
 
 test("no mutant is tested if no run holds", async () => {

@@ -12,6 +12,7 @@ import { withLoopLimits } from "../../instrumentation/loop-limits.ts";
 import { instrumentForCoverage } from "../coverage/instrument.ts";
 import { hashSource, type SourceFile } from "../coverage/sources.ts";
 import { END_LOOP, endlessLoops } from "../tasks/mutant.ts";
+import { inMachines } from "./machine-code.ts";
 import { mutantsOf, sampleOf } from "./mutants.ts";
 import { retryCommandOf } from "./mutate.ts";
 import { definesProperties } from "./mutators.ts";
@@ -72,6 +73,18 @@ describe("mutants", () => {
   ])("after %j, whether %s creates a property: %s", (imports, callee, isProperty) => {
     const source = `${imports}\nexport const a = ${callee}("a", (b) => b < 1);`;
     expect([mutantsOf(FILE, source).length === 0, definesProperties(source)]).toEqual([isProperty, isProperty]);
+  });
+
+  test.each([
+    ["const m = defineMachine({ timer: (t) => t < 1 }); const other = (t) => t < 2;", ["t < 1"]],
+    ['import { defineMachine as d } from "seatrial"; const timer = (t) => t < 1; d({ timer });', ["t < 1"]],
+    ["export function a(t) { return b(t) } const b = (t) => a(t) < 1; const m = { boot() {}, step: a };", ["a(t) < 1"]],
+    ["class M { boot() {} step(t) { return t < 1 } } class Other { step(t) { return t < 2 } }", ["t < 1"]],
+    ["const f = (t) => t < 2; const m = { boot: (f) => f(), step(t) { const { f } = t; return f(t.f) } };", []],
+    ["function make(n) { const f = (t) => t < 1; defineMachine({ timer: f }); return n < 2 }", ["t < 1"]],
+  ])("of the machines in %s are those of %j", (source, expected) => {
+    const texts = inMachines(mutantsOf(FILE, source)).map(({ start, end }) => source.slice(start, end));
+    expect([...new Set(texts)]).toEqual(expected);
   });
 
   test("are retried with the options that decide their outcome", () => {

@@ -87,11 +87,15 @@ export function definesProperties(source: string): boolean {
 
 /** Returns the names by which a file can call seatrial's functions that create a property, such as `st.leadsTo`. */
 function importedMakersIn(source: string): readonly string[] {
-  const makers = [...PROPERTY_MAKERS, ...IMPORTED_MAKERS];
+  return importedNamesIn(source, [...PROPERTY_MAKERS, ...IMPORTED_MAKERS]);
+}
+
+/** Returns the names by which a file can call these exports of seatrial. */
+export function importedNamesIn(source: string, exports: readonly string[]): readonly string[] {
   return [...source.matchAll(SEATRIAL_IMPORT)].flatMap(([, list, namespace]) => {
-    if (list === undefined) return makers.map((name) => `${namespace}.${name}`);
+    if (list === undefined) return exports.map((name) => `${namespace}.${name}`);
     const imports = [...list.matchAll(/(\w+)(?:\s+as\s+([\w$]+))?/g)];
-    return imports.filter(([, name]) => makers.includes(name!)).map(([, name, alias]) => alias ?? name!);
+    return imports.filter(([, name]) => exports.includes(name!)).map(([, name, alias]) => alias ?? name!);
   });
 }
 

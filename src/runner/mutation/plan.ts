@@ -18,6 +18,7 @@ import { outsidePromiseJobs } from "../outside-promises.ts";
 import { planCampaign, type RunOptions } from "../run.ts";
 import { planVerification, SEARCH_BYTES_MAX } from "../verify.ts";
 import { type EarlierReport, readEarlierReport } from "./earlier-report.ts";
+import { inMachines } from "./machine-code.ts";
 import { idPrefixOf, mutantsOf, type PlannedMutant, sampleOf } from "./mutants.ts";
 import { definesProperties } from "./mutators.ts";
 import { planRetrials } from "./retrial.ts";
@@ -51,8 +52,8 @@ interface Candidate extends SourceFile {
   readonly suites: string[];
   /** The reason why the file cannot be mutated, or null. */
   readonly obstacle: string | null;
-  /** The reason why the file is mutated only if the user names it, or null. */
-  readonly doubt: string | null;
+  /** The part that is mutated unless the user names the file. */
+  readonly byDefault: "all" | "machines" | "nothing";
 }
 
 /**
@@ -66,11 +67,10 @@ export async function planMutation(given: readonly string[], options: MutateOpti
   const campaign = await planCampaign(given, options.seed, { ...options, corpus: false });
   const suites = campaign.plans.map(({ suite }) => suite);
   const candidates = await candidatesOf(suites, campaign.modules);
-  const { files, skipped } = chooseFiles(candidates, options, earlier);
   const ids = options.mutant;
-  const all = files
-    .filter(({ path }) => ids?.some((id) => id.startsWith(`${idPrefixOf(path)}-`)) ?? true)
-    .flatMap(readMutants);
+  const chosen = chooseFiles(candidates, options, earlier).map((file) => chooseMutants(file, ids));
+  const all = chosen.flatMap(({ mutants }) => mutants);
+  const skipped = chosen.flatMap(({ omission }) => (omission === null ? [] : `Not mutated: ${omission}`));
   const unknown = ids?.find((id) => !all.some((mutant) => mutant.id === id));
   if (unknown !== undefined)
     throw new UsageError(`--mutant ${unknown}: no such mutant. An id changes with its code; --list shows today's`);
@@ -108,9 +108,13 @@ function untestedFilesOf({ kills }: EarlierReport, candidates: ReadonlyMap<strin
     .map(({ path }) => path);
 }
 
-/** Returns the files that an earlier report has mutated, which `--files` need not name again. */
-function mutatedBefore({ mutants }: EarlierReport, all: readonly Candidate[]): readonly Candidate[] {
-  const files = [...new Set(mutants.map(({ file }) => file))];
+/** Returns the files that an earlier report has mutated as a whole, which `--files` need not name again. */
+function mutatedBefore({ mutants, kills }: EarlierReport, all: readonly Candidate[]): readonly Candidate[] {
+  const hasOnlyKillsInMachines = (file: MutatedFile) => {
+    const killed = kills.flatMap(({ mutant }) => (mutant.file === file ? mutant : []));
+    return definesProperties(file.source) && inMachines(killed).length === killed.length;
+  };
+  const files = [...new Set(mutants.map(({ file }) => file))].filter((file) => !hasOnlyKillsInMachines(file));
   const isRenamed = (file: MutatedFile) => !all.some(({ path }) => path === file.path);
   // A file with both a machine and its properties may now be any file that defines properties.
   const isAnywhere = files.some((file) => isRenamed(file) && definesProperties(file.source));
@@ -134,7 +138,7 @@ async function candidatesOf(suites: readonly AnySuite[], modules: readonly strin
     const module = await findModule(suite, modules);
     const files =
       module === null
-        ? (await listModelsOf(suite)).map((file) => ({ ...file, obstacle: null, doubt: null }))
+        ? (await listModelsOf(suite)).map((file) => ({ ...file, obstacle: null, byDefault: "all" as const }))
         : await projectFilesOf(suite, module);
     for (const file of files) {
       if (!candidates.has(file.file)) candidates.set(file.file, { ...file, suites: [] });
@@ -162,8 +166,8 @@ async function projectFilesOf(suite: AnySuite, module: string): Promise<readonly
     if (file === null) return [];
     const source = readFileSync(path, "utf8");
     const isSuite = path === realpathSync(module) || definesProperties(source);
-    const doubt = file.origin === "seatrial" ? "belongs to seatrial" : isSuite ? "defines a suite or properties" : null;
-    return { ...file, obstacle: obstacleOf(file, source), doubt };
+    const byDefault = file.origin === "seatrial" ? "nothing" : isSuite ? "machines" : "all";
+    return { ...file, obstacle: obstacleOf(file, source), byDefault };
   });
 }
 
@@ -173,12 +177,37 @@ function obstacleOf({ path }: SourceFile, source: string): string | null {
   return isModule ? null : "is not an ES module";
 }
 
-/** Returns the files to mutate, and a message for each of the user's files that is skipped. */
+/** A file that the options select, and the part of it that they select. */
+interface ChosenFile extends Candidate {
+  readonly part: Candidate["byDefault"];
+}
+
+/**
+ * Returns the mutants of a file, and a message if some of the user's code is left out.
+ *
+ * @param ids the mutants that the user has named
+ */
+function chooseMutants(
+  file: ChosenFile,
+  ids: readonly string[] | undefined,
+): { readonly mutants: readonly PlannedMutant[]; readonly omission: string | null } {
+  const { path, origin, obstacle, part } = file;
+  if (obstacle !== null) return { mutants: [], omission: origin === "project" ? `${path} ${obstacle}.` : null };
+  const isWanted = part !== "nothing" && (ids?.some((id) => id.startsWith(`${idPrefixOf(path)}-`)) ?? true);
+  const all = isWanted ? readMutants(file) : [];
+  if (part !== "machines") return { mutants: all, omission: null };
+  const mutants = inMachines(all);
+  if (mutants.length === 0)
+    return { mutants, omission: `${path} defines a suite or properties. To mutate it, name it in --files.` };
+  const omission = `the code of ${path} outside its machines. To mutate it, name the file in --files.`;
+  return { mutants, omission: mutants.length < all.length ? omission : null };
+}
+
 function chooseFiles(
   candidates: ReadonlyMap<string, Candidate>,
   { files: paths, mutant }: MutateOptions,
   earlier: EarlierReport | undefined,
-) {
+): readonly ChosenFile[] {
   const all = [...candidates.values()].sort((a, b) => compareText(a.path, b.path));
   const named = new Set(earlier === undefined ? [] : mutatedBefore(earlier, all));
   const wanted = new Set(paths === undefined ? all : []);
@@ -195,13 +224,7 @@ function chooseFiles(
     if (exact?.obstacle) throw new UsageError(`--files ${path}: cannot be mutated, because it ${exact.obstacle}`);
     if (exact !== undefined) named.add(exact);
   }
-  const reasonOf = (file: Candidate) => file.obstacle ?? (named.has(file) || mutant !== undefined ? null : file.doubt);
-  const considered = all.filter((file) => wanted.has(file));
-  const skipped = considered
-    .filter((file) => file.origin === "project" && reasonOf(file) !== null)
-    .map(
-      (file) =>
-        `Not mutated: ${file.path} ${reasonOf(file)}.${file.obstacle ? "" : " To mutate it, name it in --files."}`,
-    );
-  return { files: considered.filter((file) => reasonOf(file) === null), skipped };
+  return all
+    .filter((file) => wanted.has(file))
+    .map((file) => ({ ...file, part: named.has(file) || mutant !== undefined ? "all" : file.byDefault }));
 }
