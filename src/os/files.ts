@@ -1,5 +1,5 @@
-import { existsSync, readdirSync, statSync } from "node:fs";
-import { join, relative, resolve } from "node:path";
+import { existsSync, readdirSync, realpathSync, statSync } from "node:fs";
+import { basename, dirname, join, relative, resolve } from "node:path";
 import process from "node:process";
 
 /** A path for messages: relative if it is below the current directory, otherwise absolute. */
@@ -7,6 +7,13 @@ export function displayPath(path: string): string {
   const absolute = resolve(path);
   const near = relative(process.cwd(), absolute);
   return near === "" ? "." : near.startsWith("..") ? absolute : near;
+}
+
+/** The absolute path without symbolic links. The file need not exist. */
+export function canonicalPath(path: string): string {
+  const absolute = resolve(path);
+  if (existsSync(absolute)) return realpathSync(absolute);
+  return dirname(absolute) === absolute ? absolute : join(canonicalPath(dirname(absolute)), basename(absolute));
 }
 
 /** The error of the file system, in words. */

@@ -9,6 +9,7 @@ import type { Scenario } from "../engine/harness/suite/scenario.ts";
 import { describeFsError, displayPath } from "../os/files.ts";
 import { commandName } from "./command-name.ts";
 import { NODE_VERSION, VERSION } from "./loader/project.ts";
+import { directoryFieldOf } from "./loader/stored-paths.ts";
 import { probeFile, warn, writeAtomically } from "./loader/writing.ts";
 import type { FinishedViolation } from "./tasks/tasks.ts";
 
@@ -162,7 +163,9 @@ export class OutputFiles {
 
   /** Writes a failure file. If that is impossible, prints its content on one line, so that the failure is not lost. */
   writeFailure(file: string, failure: Failure): boolean {
-    if (this.#preserved.has(file) || this.write(file, `${JSON.stringify(failure, null, 2)}\n`)) return true;
+    const directory = failure.modules && directoryFieldOf(file);
+    const text = `${JSON.stringify({ ...failure, directory }, null, 2)}\n`;
+    if (this.#preserved.has(file) || this.write(file, text)) return true;
     process.stdout.write(`${JSON.stringify(failure)}\n`);
     return false;
   }

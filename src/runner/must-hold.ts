@@ -14,6 +14,7 @@ import { campaignResultOf } from "./campaign/run-suites.ts";
 import { failureFileName, failureOf, fileReplayCommand, foundRunOf, OutputFiles } from "./failure-files.ts";
 import { formerPropertyOf, mismatchOf, mustCheckInputs, scenarioOfEntry } from "./loader/corpus.ts";
 import { refuseIgnoredEdits } from "./loader/edited-sources.ts";
+import { ownPathFor } from "./loader/failure-owner.ts";
 import { withMissedActions } from "./loader/missed-actions.ts";
 import { withProbe } from "./probes/probe.ts";
 import { finalVerdictLine, verdictLines } from "./replay/report.ts";
@@ -73,7 +74,7 @@ export function mustHold(suite: AnySuite, test: TestRun): void {
   if (tally.violations[0] !== undefined) {
     const found = foundRunOf({ plan, modules, suite }, tally.violations[0]);
     const shrunk = shrinkViolation(suite, found.scenario);
-    const file = join(test.reports, "failures", failureFileName(found));
+    const file = ownPathFor(join(test.reports, "failures", failureFileName(found)), planned.home);
     new OutputFiles().writeFailure(file, failureOf(found, shrunk, fileReplayCommand(file, modules)));
     fail(shrunk.scenario, file);
   }

@@ -20,6 +20,7 @@ import { readCoverageSettings } from "./coverage/settings.ts";
 import { BUILT_IN_NAMES } from "./loader/built-in.ts";
 import { type CorpusEntry, corpusAtPaths, filesAt, isSavedRegression, savedFailures } from "./loader/corpus.ts";
 import { readScenarioDocument } from "./loader/document.ts";
+import { homeOf, type SuiteHome } from "./loader/failure-owner.ts";
 import { loadVariant } from "./loader/patched-suites.ts";
 import { PROJECT_ROOT } from "./loader/project.ts";
 import { defaultRealSuitesOf, type RealOptions, realComponentsFor, realSuitesOf } from "./loader/real-components.ts";
@@ -112,10 +113,14 @@ export async function planCampaign(
   const moduleOf = new Map<string, SuiteModule>();
   for (const file of named)
     for (const { name } of await suitesIn(file)) moduleOf.set(name, { file, names: suites.map((one) => one.name) });
-  const plans =
+  const homes = new Map(picked.map((suite) => [suite.name, homeOf(suite, moduleOf.get(suite.name)?.file, modules)]));
+  const planned =
     options.scenario === undefined
-      ? picked.map((suite) => withCorpus(suites, suite, planOf(suite), options, moduleOf.get(suite.name)))
+      ? picked.map((suite) =>
+          withCorpus(suites, suite, planOf(suite), options, moduleOf.get(suite.name), homes.get(suite.name)!),
+        )
       : planFiles(corpusAtPaths(suites, options.scenario), picked, planOf);
+  const plans = planned.map((plan): SuitePlan => ({ ...plan, home: homes.get(plan.suite.name) }));
   const workers = Math.max(...plans.map((plan) => usefulWorkers(plan, options.workers !== undefined)));
   return {
     plans,
@@ -174,6 +179,7 @@ function withCorpus(
   plan: CampaignPlan,
   options: RunOptions,
   module: SuiteModule | undefined,
+  home: SuiteHome,
 ): SuitePlan {
   const { runs, shard, profile } = plan;
   if (runs > 0 && runs <= shard.index)
@@ -193,7 +199,7 @@ function withCorpus(
       unreadable: [...named.dropped, ...named.entries.flatMap(droppedByManifests)],
       scope,
     };
-  const failures = savedFailures(suites, suite, options.reports);
+  const failures = savedFailures(suites, suite, options.reports, home);
   const unreadable = [...failures.unreadable, ...named.dropped];
   const all = [...failures.entries, ...named.entries];
   const left = all.filter((entry) => realComponentsIn(entry) !== null && !isFor(options, entry));

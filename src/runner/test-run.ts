@@ -23,6 +23,7 @@ import { runSuites, type SuitePlan } from "./campaign/run-suites.ts";
 import type { RunContext } from "./campaign/suite-run.ts";
 import { OutputFiles } from "./failure-files.ts";
 import { type CorpusEntry, savedFailures } from "./loader/corpus.ts";
+import { homeOf } from "./loader/failure-owner.ts";
 import { findScenarios } from "./loader/regressions.ts";
 import { UsageError } from "./loader/usage-error.ts";
 import { warn } from "./loader/writing.ts";
@@ -216,7 +217,8 @@ export function planTest(
     ...(given ?? suite.profiles["quick"] ?? suite.profiles["smoke"]!),
     runs: Math.min(runs, TEST_RUNS),
   };
-  const failures = savedFailures([suite], suite, reports);
+  const home = homeOf(suite, module, [module]);
+  const failures = savedFailures([suite], suite, reports, home);
   const named = findScenarios([suite], suite, { file: module, names });
   const corpus = [...failures.entries, ...named.entries];
   const unreadable = [...failures.unreadable, ...named.dropped];
@@ -225,6 +227,7 @@ export function planTest(
     plan: { suite: suite.name, profile, seed, runs, shard: { index: 0, of: 1 } },
     corpus,
     unreadable,
+    home,
     scope: { defaultRuns: defaultRunsOrLeast(suite) },
   };
 }

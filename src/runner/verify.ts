@@ -16,7 +16,7 @@ export const SEARCH_BYTES_MAX = 2 ** 30;
  * @throws UsageError if the suite cannot be explored
  */
 export function planVerification(
-  { suite, plan }: SuitePlan,
+  { suite, plan, home }: SuitePlan,
   bounds: readonly Partial<Bounds>[] | undefined,
   bytesMax: number,
 ): SuitePlan {
@@ -24,7 +24,7 @@ export function planVerification(
   if (smallWorlds !== undefined && sideRoleOf(smallWorlds.of, suite, plan) === "side") {
     if (bounds !== undefined)
       throw new UsageError(`${suite.name}: --bounds does not apply; each small world has its own`);
-    return planWorlds({ suite, plan }, smallWorlds, bytesMax);
+    return { ...planWorlds({ suite, plan }, smallWorlds, bytesMax), home };
   }
   if (suite.exploration === undefined)
     throw new UsageError(
@@ -35,7 +35,7 @@ export function planVerification(
       `${suite.name}: verify would ignore the suite's own arbitrary; give it the original simulation`,
     );
   const verification = planSearches(suite.exploration, bounds ?? suite.bounds ?? [], bytesMax);
-  return { suite, plan: { ...plan, runs: searchCount(verification), verification }, corpus: [], unreadable: [] };
+  return { suite, plan: { ...plan, runs: searchCount(verification), verification }, corpus: [], unreadable: [], home };
 }
 
 function planWorlds(

@@ -1,5 +1,5 @@
-import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { COUNTER, FIXTURES, has, inProcess, Reports, scenariosOf, seatrial, seedWith } from "../../../test/cli.ts";
 import type { Failure } from "../../engine/harness/results/failure.ts";
@@ -198,6 +198,62 @@ describe("a campaign", () => {
     expect(lastRun().violations).toMatchObject([
       { property: "scenario/odd", explanation: "expected it to violate a property; it holds", run: null },
     ]);
+  });
+});
+
+describe("two modules with the same name for their suites", () => {
+  /** Writes a simulation whose every run violates its property if the limit is 0. */
+  function write(file: string, limit: number): void {
+    mkdirSync(dirname(reports.at(file)), { recursive: true });
+    writeFileSync(
+      reports.at(file),
+      `import { always, defineMachine, simulate } from "seatrial";
+      simulate("twin", {
+        machine: defineMachine({ state: { n: 0 }, durable: [], start(turn) { turn.state.n = 1; } }),
+        processes: ["a"],
+        properties: [always("small", (nodes) => nodes.every(({ state }) => state.n <= ${limit}))],
+      });`,
+    );
+  }
+
+  const SHORT = ["--seed", "1", "--runs", "1", "--workers", "1", "--no-shrink"];
+  const runIn = (folder: string, ...args: string[]) =>
+    inProcess(["run", ...args, ...SHORT, "--reports", reports.at("reports")], reports.at(folder));
+  const failures = () => readdirSync(reports.at("reports", "failures"));
+  const NOW_HOLD = "Earlier failures that now hold";
+
+  test("do not replace each other's failures, nor say that they hold", async () => {
+    write("a.mjs", 0);
+    write("same.mjs", 0);
+    write("sound.mjs", 1);
+    await runIn("", "a.mjs");
+    const [file] = failures();
+    const other = await runIn("", "sound.mjs");
+    expect(other.stdout).not.toContain(NOW_HOLD);
+    expect([other.status, other.stderr]).toEqual([0, expect.stringContaining("failures of another module")]);
+    expect((await runIn("", "sound.mjs", "--scenario", `reports/failures/${file}`)).stdout).not.toContain(NOW_HOLD);
+    await runIn("", "same.mjs");
+    const owners = failures().flatMap((name) => reports.json<Failure>("reports", "failures", name).modules!);
+    expect(owners.sort()).toEqual(["a.mjs", "same.mjs"]);
+    // Only a new process loads the fixed module.
+    write("a.mjs", 1);
+    const fixed = await seatrial(["run", reports.at("a.mjs"), ...SHORT, "--reports", reports.at("reports")]);
+    expect(fixed.stdout.replace(/\s+/g, "")).toContain(`nowhold:${reports.at("reports", "failures", file!)}.Delete`);
+  });
+
+  test("are told apart if they have the same path in two directories", async () => {
+    write("one/a.mjs", 0);
+    write("two/a.mjs", 1);
+    await runIn("one", "a.mjs");
+    const { status, stdout } = await runIn("two", "a.mjs");
+    expect([status, stdout]).toEqual([0, expect.not.stringContaining(NOW_HOLD)]);
+  });
+
+  test("may be one module before and after a move, so its failure still runs", async () => {
+    write("before.mjs", 0);
+    await runIn("", "before.mjs");
+    renameSync(reports.at("before.mjs"), reports.at("after.mjs"));
+    expect((await runIn("", "after.mjs", "--bail")).stdout).toContain("violated in a saved scenario");
   });
 });
 

@@ -12,6 +12,7 @@ import {
   mismatchOf,
   scenarioOfEntry,
 } from "../loader/corpus.ts";
+import { ownerOf } from "../loader/failure-owner.ts";
 import type { CampaignOutcome, InterleavedWork, StopReason } from "./batches.ts";
 import { type CorpusRun, runCorpusEntry } from "./corpus-run.ts";
 import type { SuiteRun } from "./suite-run.ts";
@@ -97,7 +98,7 @@ export class CorpusRunner {
 
   /** Gives the failing files to the collector of violations, and returns the other results, in the order of the files. */
   finish() {
-    const { plan, commands, collector, triage } = this.#run;
+    const { plan, commands, collector, triage, home } = this.#run;
     const totals = emptyTotals();
     const unknown: SuiteResult["unknown"][number][] = [];
     const faults: CampaignResult["faults"][number][] = [];
@@ -135,7 +136,9 @@ export class CorpusRunner {
         });
       } else if (verdict.kind === "violated")
         known.push({ findings: findings ?? [], property: verdict.violation.property });
-      else if (entry.kind === "failure") fixed.push(entry.file);
+      // A failure that holds in another module than its own may still have its bug.
+      else if (entry.kind === "failure" && (home === undefined || ownerOf(entry.file, home) === "own"))
+        fixed.push(entry.file);
     }
     return { totals, unknown, faults, fixed, known };
   }

@@ -8,6 +8,7 @@ import { unlessAborted } from "../abort.ts";
 import { projectPath } from "../failure-files.ts";
 import type { CorpusEntry } from "../loader/corpus.ts";
 import { refuseIgnoredEdits } from "../loader/edited-sources.ts";
+import type { SuiteHome } from "../loader/failure-owner.ts";
 import { RESULT_HEADER } from "../loader/project.ts";
 import { localBackend } from "./batches.ts";
 import { withProbedConditions } from "./probing.ts";
@@ -22,6 +23,7 @@ export interface SuitePlan {
   /** A message for each saved failure or scenario that cannot run. Any such file leaves the suite undecided. */
   readonly unreadable: readonly string[];
   readonly scope?: Scope;
+  readonly home?: SuiteHome | undefined;
   /** The time limit of this suite, instead of that of the context. */
   readonly secondsMax?: number;
 }
@@ -53,7 +55,7 @@ export async function runSuites(plans: readonly SuitePlan[], context: RunContext
 async function runInTurn(plans: readonly SuitePlan[], context: RunContext): Promise<SuiteOutcome[]> {
   const { pool, signal } = context;
   const outcomes: SuiteOutcome[] = [];
-  for (const { suite, plan, corpus, unreadable, scope, secondsMax = context.secondsMax } of plans) {
+  for (const { suite, plan, corpus, unreadable, scope, home, secondsMax = context.secondsMax } of plans) {
     // `verify` stops at the first violation of each suite, but goes on with the next suite.
     if (signal.aborted || (outcomes.at(-1)?.stoppedBy === "bail" && plan.verification === undefined)) break;
     context.progress.begin(`${suite.name}: loading it in the workers`);
@@ -61,7 +63,7 @@ async function runInTurn(plans: readonly SuitePlan[], context: RunContext): Prom
     // interrupt.
     await unlessAborted(pool.load(suite.name), signal);
     if (signal.aborted) break;
-    const timed = { ...context, secondsMax };
+    const timed = { ...context, home, secondsMax };
     outcomes.push(
       plan.verification?.given.length === 0
         ? await (await import("./search-and-sample.ts")).searchAndSample(timed, suite, plan)
@@ -92,9 +94,9 @@ async function runTogether(plans: readonly SuitePlan[], context: RunContext): Pr
     ordered,
     pool,
     signal,
-    async ({ suite, plan, corpus, unreadable, scope }, share) => {
+    async ({ suite, plan, corpus, unreadable, scope, home }, share) => {
       const outcome = await context.progress.withPart((progress) => {
-        const own = { ...context, progress, pool: share, work: localBackend(share) };
+        const own = { ...context, home, progress, pool: share, work: localBackend(share) };
         return runSuite(own, suite, plan, corpus, unreadable, scope);
       });
       done++;

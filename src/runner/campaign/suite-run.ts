@@ -26,6 +26,7 @@ import type { Base } from "../base/base.ts";
 import { findingRow, type KnownFinding } from "../bugs/known-findings.ts";
 import { failureOf, fileReplayCommand, foundRunOf, type OutputFiles, originIn } from "../failure-files.ts";
 import type { CorpusEntry } from "../loader/corpus.ts";
+import type { SuiteHome } from "../loader/failure-owner.ts";
 import { type Progress, progressOf, secondsSince } from "../progress.ts";
 import { ReplayCommands, type ReplaySettings } from "../replay/command.ts";
 import { hashOf, obligationsOf, takeFingerprint } from "../tasks/fingerprint.ts";
@@ -67,6 +68,8 @@ export interface RunContext extends Session {
   readonly failures: string;
   /** The user's modules that define suites. */
   readonly modules: readonly string[];
+  /** The code that defines the current suite. Without it, every failure file with the suite's name counts as its own. */
+  readonly home?: SuiteHome | undefined;
   /** The known findings. A violation that they explain is not reported as a violation. */
   readonly findings: readonly KnownFinding[];
   readonly bail: boolean;

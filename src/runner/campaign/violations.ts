@@ -19,6 +19,7 @@ import { displayPath } from "../../os/files.ts";
 import { TERMINATED, unlessAborted } from "../abort.ts";
 import { type FoundRun, failureFileName, failureOf, fileReplayCommand } from "../failure-files.ts";
 import { type CorpusEntry, isInSearchCorpus, type Mismatch, scenarioOfEntry } from "../loader/corpus.ts";
+import { ownPathFor } from "../loader/failure-owner.ts";
 import type { ReplayCommands } from "../replay/command.ts";
 import { isUnshrunk } from "../replay/file-command.ts";
 import { afterFixesText, countActions, storyLines } from "../replay/report.ts";
@@ -289,7 +290,7 @@ export class ViolationCollector {
   }
 
   #fileOf(found: FoundRun): string {
-    return join(this.#context.failures, failureFileName(found));
+    return ownPathFor(join(this.#context.failures, failureFileName(found)), this.#context.home);
   }
 }
 

@@ -6,8 +6,10 @@ import { obstacleOf, type RunResult, type Violation } from "../../engine/harness
 import { placeOfSimulation } from "../../engine/harness/suite/registry.ts";
 import type { Scenario } from "../../engine/harness/suite/scenario.ts";
 import type { AnySuite } from "../../engine/harness/suite/suite.ts";
+import { joinNames, printable } from "../../engine/narration/text.ts";
 import { displayPath } from "../../os/files.ts";
 import { readScenarioDocument } from "./document.ts";
+import { homeOf, ownerOf, type SuiteHome } from "./failure-owner.ts";
 import { libraryRoots } from "./project.ts";
 import {
   type LoadedFailure,
@@ -97,41 +99,44 @@ export function isInSearchCorpus(entry: CorpusEntry): boolean {
 
 /**
  * Loads the failures that earlier runs of a suite have saved, sorted by name, and returns a message for each file that
- * cannot be used. Skips failures of seeded bugs and of suites that are not loaded.
+ * cannot be used. Skips failures of seeded bugs, of other suites, and of other modules with a suite of this name.
  */
 export function savedFailures(
   suites: readonly AnySuite[],
   suite: AnySuite,
   reports: string,
+  home: SuiteHome = homeOf(suite, undefined, []),
 ): { readonly entries: readonly LoadedFailure[]; readonly unreadable: readonly string[] } {
   const entries: LoadedFailure[] = [];
   const unreadable: string[] = [];
+  const ofOthers: string[] = [];
   for (const file of filesIn(join(reports, "failures"), /\.json$/)) {
+    const owner = ownerOf(file, home);
+    if (owner === "otherModule") ofOthers.push(displayPath(file));
+    if (owner === "otherModule" || owner === "otherSuite") continue;
     try {
       const entry = loadFailure(suites, displayPath(file));
       if (entry.suite === suite && entry.failure.bug === null) entries.push(entry);
     } catch (error) {
       if (!(error instanceof UsageError)) throw error;
-      if (isOfOtherSuite(suites, file)) continue;
       warn(`${error.message}\nseatrial: this earlier failure is skipped: ${displayPath(file)}`);
       const [cause = ""] = error.message.split("\n");
-      const advice = "If the simulation has changed since, delete the file, or restore the simulation";
+      const advice =
+        owner === "own"
+          ? "If the simulation has changed since, delete the file, or restore the simulation"
+          : "It may belong to another module with a suite of this name, so move it to another folder of reports";
       unreadable.push(
         `${cause.includes(displayPath(file)) ? "" : `${displayPath(file)}: `}${cause.replace(/\.$/, "")}. ${advice}`,
       );
     }
   }
+  if (ofOthers.length > 0)
+    warn(
+      printable(
+        `Skipping the failures of another module that also has a suite ${suite.name}: ${joinNames(ofOthers, 3)}`,
+      ),
+    );
   return { entries, unreadable };
-}
-
-/** Whether a failure file names a suite that is not loaded. */
-function isOfOtherSuite(suites: readonly AnySuite[], file: string): boolean {
-  try {
-    const { suite } = (readScenarioDocument(file).value ?? {}) as { readonly suite?: unknown };
-    return typeof suite === "string" && suites.every(({ name }) => name !== suite);
-  } catch {
-    return false;
-  }
 }
 
 /** The scenario and failure files at paths that the user names: files, or directories of files. */

@@ -1,5 +1,5 @@
 import { statSync } from "node:fs";
-import { basename, dirname, isAbsolute, normalize, resolve } from "node:path";
+import { isAbsolute, normalize, resolve } from "node:path";
 import { isObject } from "../../../models/kernel/index.ts";
 import { decodeVariant, sourceOptionOf } from "../../engine/harness/edits/variant.ts";
 import { FAILURE_FORMAT, type Failure, FailureSchema } from "../../engine/harness/results/failure.ts";
@@ -9,11 +9,11 @@ import { findContradiction } from "../../engine/harness/suite/script-errors.ts";
 import type { AnySuite } from "../../engine/harness/suite/suite.ts";
 import { didYouMean } from "../../engine/narration/nearest.ts";
 import { displayPath } from "../../os/files.ts";
-import { foldersUpFrom } from "../../os/packages.ts";
 import type { SourceDocument } from "./document.ts";
 import { readScenarioDocument } from "./document.ts";
 import { withManifests } from "./manifests.ts";
 import type { RealOptions } from "./real-components.ts";
+import { folderOfWriting } from "./stored-paths.ts";
 import { unknownSuite } from "./suites.ts";
 import { UsageError } from "./usage-error.ts";
 
@@ -66,11 +66,10 @@ export function loadScenarioOrFailure(
  */
 export function modulesNamedIn(file: string): readonly string[] {
   const { module, modules } = asObject(readScenarioDocument(file).value);
-  // A path counts from the folder in which the file was written, which has `scenarios` or `reports`.
-  const folder = foldersUpFrom(dirname(resolve(file))).find((one) => ["scenarios", "reports"].includes(basename(one)));
+  const folder = folderOfWriting(file);
   return [module, modules].flat().flatMap((path) => {
     const isRelative = folder !== undefined && typeof path === "string" && !isAbsolute(path);
-    return [isRelative && displayPath(resolve(folder, "..", path)), path].find(isProjectFile) ?? [];
+    return [isRelative && displayPath(resolve(folder, path)), path].find(isProjectFile) ?? [];
   });
 }
 

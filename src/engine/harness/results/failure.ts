@@ -17,6 +17,10 @@ export const FailureSchema = Schema.Struct({
   node: Schema.String,
   suite: Schema.String,
   modules: optional(Schema.Array(Schema.String), "The user's modules of suites that the campaign loaded."),
+  directory: optional(
+    Schema.String,
+    "The directory from which `modules` count, relative to this file's folder. A file in that directory's `reports` lacks it.",
+  ),
   binaries: optional(
     Schema.Record(Schema.String, Schema.String),
     "The SHA-256 of each Go program's module, by its main package.",

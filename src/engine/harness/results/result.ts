@@ -260,7 +260,7 @@ export const SuiteResultSchema = Schema.Struct({
   violations: Schema.Array(ViolationSchema),
   knownFindings: withDefault(Schema.Array(KnownFindingSchema), []),
   unknown: Schema.Array(UndecidedRunSchema),
-  mended: described(Texts, "Files of earlier failures whose scenarios hold now."),
+  mended: described(Texts, "Files of earlier failures whose scenarios now hold in the module that has saved them."),
   obligations: optional(
     CountsByName,
     "The obligations that the suite, its searches and its properties declare, as `ID SUBJECT`, with the counts of their attempts. The verdict adds the counts in the other fields, such as `faults`.",
