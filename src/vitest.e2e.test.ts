@@ -80,12 +80,12 @@ test("campaigns and single scenarios apply known findings as run does", () => {
     known: "passed",
     "known scenarios": "passed",
     new: expect.stringContaining("VIOLATED"),
-    "new scenarios": expect.stringContaining("VIOLATED new/stays-zero"),
+    "new scenarios": expect.stringContaining("✗ stays zero"),
     raft: "passed",
     store: expect.stringContaining("UNDECIDED"),
   });
   expect(output).toContain("known finding known: It counts");
-  expect(output).toContain("known finding known violates known/stays-zero");
+  expect(output).toContain('known finding known violates "stays zero"');
   const replay = project.seatrial(split(/Replay: npx seatrial (.*)/.exec(tests["new scenarios"]!)![1]!));
   expect(replay.status, replay.stderr).toBe(1);
   const ofRun = project.seatrial(split("run known --suites known.test.mjs --seed -5 --runs 3 --workers 1"));

@@ -112,7 +112,6 @@ const OMISSIONS = [
 
 describe.each(Object.entries(ENTRY_POINTS))("%s", (entry, enter) => {
   const isReplay = entry === "replay";
-  const isCampaign = !isReplay && entry !== "assertScenario";
   // Four runs are far below the default of a test. The verdict then gives its size, which implies missing searches.
   const isShort = entry === "vitest" || entry === "mustHold";
   const size = "(under 1 % of a full test)";
@@ -135,15 +134,13 @@ describe.each(Object.entries(ENTRY_POINTS))("%s", (entry, enter) => {
     const passes = row.unmet === "extent" || (isReplay && row.sizeMin !== "part");
     const reason = row.reason?.("corrupt", isReplay || entry === "verify" ? 1 : RUNS) ?? "corrupt";
     const limit = isReplay && !row.isOfEveryRun ? "" : (row.without?.(["corrupt"])[0] ?? row.with?.(["corrupt"]));
-    const words = (isCampaign && plainLimits[id]) || limit!;
+    const words = (!isReplay && plainLimits[id]) || limit!;
     await expectOutcome(id.replace("/", "-"), context, passes, passes ? words : reason);
   });
 
   const omissions = OMISSIONS.filter(([, , , isOfVerify]) => isOfVerify || entry !== "verify");
   test.for(omissions)("notices the omission of %s", ([name, reason, limit], context) => {
-    // `assertScenario` names a property by its id.
-    const words = isCampaign ? reason : reason.replace(/^"(.*)"$/, `${name}/$1`);
-    return expectOutcome(name, context, isReplay, isReplay ? limit : words);
+    return expectOutcome(name, context, isReplay, isReplay ? limit : reason);
   });
 
   if (!isReplay)
@@ -174,5 +171,6 @@ test("without Vitest, such scenarios end the process with the status 3", () => {
   writeFileSync(reports.at("script.mjs"), script);
   const args = ["--import", new URL("native-imports.mjs", import.meta.url).href, reports.at("script.mjs")];
   const { status, stderr } = spawnSync(process.execPath, args, { encoding: "utf8" });
-  expect([status, stderr]).toEqual([3, expect.stringContaining("UNDECIDED: lone-partition: the option faults")]);
+  expect([status, stderr]).toEqual([3, expect.stringContaining("? lone-partition: the option faults")]);
+  expect(stderr).toContain("Verdict: UNDECIDED after 2 runs of your code");
 });

@@ -19,13 +19,15 @@ test("fast-check shrinks a violation, and its path leads to the same scenario", 
   const found = fc.check(propertyOf("violated", { properties: ["no commit"] }), { seed: 1 });
   expect(found.numShrinks).toBeGreaterThan(0);
   expect(found.counterexample).toMatchObject([{ faults: [], workload: [{ kind: "request" }] }]);
-  expect(String(found.errorInstance)).toMatch(/VIOLATED violated\/no-commit.*\nReplay: npx seatrial replay --inline/);
+  expect(String(found.errorInstance)).toMatch(
+    /^Error: ✗ no commit\n(?: .*\n)?Replay: npx seatrial replay --inline.*\nVerdict: VIOLATED in this run of your code$/,
+  );
   const again = fc.check(propertyOf("violated"), { seed: 1, path: found.counterexamplePath!, endOnFailure: true });
   expect([again.numRuns, again.counterexample]).toEqual([1, found.counterexample]);
 });
 
 test.each([
-  ["undecided", {}, "UNDECIDED"],
+  ["undecided", {}, "Verdict: UNDECIDED in this run of your code"],
   ["throwing", {}, "throws TypeError"],
   ["holding", { properties: [] }, "would check nothing"],
   ["holding", { properties: ["holding/ture"] }, "did you mean holding/true?"],

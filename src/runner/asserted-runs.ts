@@ -1,5 +1,5 @@
 /** Collects the runs that one test makes with `assertScenario`, and judges them as a campaign's. */
-import { limitsOf, reasonOf } from "../engine/checkers/decide.ts";
+import { limitsOf, reasonOf, type UnmetObligation } from "../engine/checkers/decide.ts";
 import { addRun, BatchCollector, emptyTotals } from "../engine/harness/campaign/campaign.ts";
 import { tryMissedFaults } from "../engine/harness/campaign/fault-trials.ts";
 import { isGenerated, shrunkFrom } from "../engine/harness/campaign/scenario-arbitrary.ts";
@@ -9,8 +9,11 @@ import type { RunResult } from "../engine/harness/run/run.ts";
 import type { Scenario } from "../engine/harness/suite/scenario.ts";
 import type { AnySuite } from "../engine/harness/suite/suite.ts";
 import { decideSuite } from "../engine/harness/verdict/decisions.ts";
-import { pluralize } from "../engine/narration/numbers.ts";
+import { describeVerdict } from "../engine/harness/verdict/statement.ts";
+import { withPropertyNames } from "../engine/narration/property-names.ts";
 import { printable } from "../engine/narration/text.ts";
+import { NO_COLORS } from "../engine/reporters/colors.ts";
+import { verdictLine } from "../engine/reporters/screen/layout.ts";
 import { withOnlyProperties } from "./loader/suites.ts";
 import { warn } from "./loader/writing.ts";
 import { withProbe } from "./probes/probe.ts";
@@ -55,15 +58,17 @@ export class AssertedRuns {
     const { runs } = this.#tally.sums;
     // A test that passes although an assertion has thrown has expected that failure, which has cut its runs short.
     if (runs === 0 || runs - this.#runsAtThrow < SAMPLE_MIN) return;
-    const { verdict, unmet } = decideSuite(this.#result(), { shard: WHOLE });
+    const result = this.#result();
+    const { verdict, unmet } = decideSuite(result, { shard: WHOLE });
+    const words = describeVerdict({ suites: [result], shard: WHOLE, verdict });
     const { name } = this.#suite;
+    const describe = (one: UnmetObligation) => `${name}: ${withPropertyNames([result], reasonOf(one, runs))}`;
     if (verdict !== "holds") {
-      const lines = unmet.flatMap((one) => (one.preventsPass ? `${reasonOf(one, runs)}. ${one.row.remedy}` : []));
-      throw reportError(lines.map((line) => printable(`UNDECIDED: ${name}: ${line}`)).join("\n"));
+      const lines = unmet.flatMap((one) => (one.preventsPass ? [`? ${describe(one)}`, `  ${one.row.remedy}`] : []));
+      throw reportError([...lines.map(printable), verdictLine(verdict, words, NO_COLORS)].join("\n"));
     }
-    for (const one of unmet) if (one.row.remark) warn(printable(`${name}: ${reasonOf(one, runs)}`));
-    const limits = limitsOf(unmet);
-    if (limits.length > 0) warn(printable(`${name}: HOLDS for ${pluralize(runs, "scenario")}, ${limits.join(", ")}`));
+    for (const one of unmet) if (one.row.remark) warn(printable(describe(one)));
+    if (limitsOf(unmet).length > 0) warn(printable(`${name}: HOLDS ${words}`));
   }
 
   /** A single scenario, or a few that the test has written, are judged like corpus files. */

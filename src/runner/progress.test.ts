@@ -55,10 +55,10 @@ test("work that goes on at once shares a line, until it ends", async () => {
     await progress.withPart(async (second) => {
       second.begin("store");
       now.mockReturnValue(60_000);
-      second.update({ done: 1, total: 60, violations: 0, faults: 0, others: ["2 of 9 corpus files"] });
+      second.update({ done: 1, total: 60, violations: 0, faults: 0, others: ["2 of 9 saved scenarios"] });
     });
   });
   expect(write.mock.calls).toEqual([
-    ["1 of 3 suites done; raft: shrinking; store: 1 of 60 runs, 2 of 9 corpus files\n"],
+    ["1 of 3 suites done; raft: shrinking; store: 1 of 60 runs, 2 of 9 saved scenarios\n"],
   ]);
 });

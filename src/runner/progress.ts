@@ -14,7 +14,7 @@ export interface ProgressState {
   readonly violations: number;
   readonly undecided?: number;
   readonly faults: number;
-  /** The progress of other work than the generated runs, such as `12 of 117 corpus files`. */
+  /** The progress of other work than the generated runs, such as `12 of 117 saved scenarios`. */
   readonly others?: readonly string[];
   /** The number of first runs that take much longer than the others, so that estimates omit them. */
   readonly unusualRuns?: number;

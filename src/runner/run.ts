@@ -319,6 +319,7 @@ export async function runOnWorkers(
       shrinkSecondsMax: options.shrinkTime,
       selfCheck: options.selfCheck ?? false,
       html: options.html ?? false,
+      verbose: options.verbose,
       secondsMax: options.time ?? Number.POSITIVE_INFINITY,
       runSecondsMax: options.runTimeout,
       replay,

@@ -10,7 +10,11 @@ import { type RunResult, runScenario } from "../engine/harness/run/run.ts";
 import { fc } from "../engine/harness/suite/fast-check.ts";
 import type { Scenario } from "../engine/harness/suite/scenario.ts";
 import type { AnySuite } from "../engine/harness/suite/suite.ts";
+import { describeSingleRun } from "../engine/harness/verdict/statement.ts";
+import { propertyNameIn, withoutName, withPropertyNames } from "../engine/narration/property-names.ts";
 import { printable } from "../engine/narration/text.ts";
+import { NO_COLORS } from "../engine/reporters/colors.ts";
+import { stepLine, verdictLine } from "../engine/reporters/screen/layout.ts";
 import { findingsForWorkers, loadFindings } from "./bugs/known-findings.ts";
 import { BUILT_IN_NAMES } from "./loader/built-in.ts";
 import { mustCheckInputs } from "./loader/corpus.ts";
@@ -79,22 +83,24 @@ export class ScenarioAsserter {
     const run = { scenario, hash: properties === null ? hash : undefined };
     if (verdict.kind === "unknown") {
       // The test has given a scenario, so its file is not known here.
-      const advice = verdict.change === undefined ? [] : ["If its bug is fixed, replay its file with --save."];
-      throw this.#failure([`UNDECIDED: ${verdict.reason}`, ...advice], run);
+      const advice = verdict.change === undefined ? [] : ["  If its bug is fixed, replay its file with --save."];
+      throw this.#failure("unknown", [`? ${withPropertyNames([this.#suite], verdict.reason)}`, ...advice], run);
     }
     const { property, explanation } = verdict.violation;
-    const lines = [`VIOLATED ${property}: ${explanation}`];
+    const name = propertyNameIn(this.#suite, property);
+    const reason = withoutName(explanation, name);
+    const lines = [`✗ ${name}`, ...(reason === "" ? [] : [`  ${reason}`])];
     try {
       const known = this.#explain({ scenario, properties, hash, property });
       if (known !== null) {
-        this.#printOnce(known.map((id) => `known finding ${id} violates ${property}`));
+        this.#printOnce(known.map((id) => `known finding ${id} violates "${name}"`));
         return result;
       }
     } catch (error) {
-      lines.push(`Known findings were not applied: ${(error as Error).message.split("\n")[0]}`);
+      lines.push(`  Known findings were not applied: ${(error as Error).message.split("\n")[0]}`);
     }
     this.#violated.set(given, property);
-    throw this.#failure(lines, {
+    throw this.#failure("violated", lines, {
       ...run,
       scenario: this.#suite.inputs?.record(this.#suite, scenario, property) ?? scenario,
     });
@@ -109,9 +115,15 @@ export class ScenarioAsserter {
     return this.#worker.call({ module: import.meta.url, name: explainRun.name, argument }) as readonly string[] | null;
   }
 
-  #failure(lines: readonly string[], run: Parameters<ReplayCommands["forScenario"]>[0]): Error {
+  #failure(
+    verdict: "violated" | "unknown",
+    lines: readonly string[],
+    run: Parameters<ReplayCommands["forScenario"]>[0],
+  ): Error {
     const replay = new ReplayCommands(this.#suite, { modules: this.#modules }).forScenario(run, false);
-    return reportError([...lines, ...(replay === null ? [] : [`Replay: ${replay}`])].map(printable).join("\n"));
+    const next = replay === null ? [] : [stepLine({ label: "Replay", command: replay })];
+    const last = verdictLine(verdict, `in ${describeSingleRun(this.#suite)}`, NO_COLORS);
+    return reportError([...lines.map(printable), ...next, last].join("\n"));
   }
 
   /** Prints the lines that no earlier run has had, until they fill a screen's room for remarks. */

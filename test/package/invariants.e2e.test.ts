@@ -32,10 +32,10 @@ function test(name, body) {
 let { assert } = fc;`;
 
 test.each([
-  ["one leader", "B01", /VIOLATED raft\/election-safety/],
-  ["committed write", "B18", /VIOLATED store\/(committed-entries-stay|acknowledged-writes-survive)/],
-  ["converge", "B61", /VIOLATED workloads\/replicasets-converge/],
-  ["converge", "K59", /VIOLATED workloads\/deployments-converge/],
+  ["one leader", "B01", /✗ raft\/election-safety/],
+  ["committed write", "B18", /✗ store\/(committed-entries-stay|acknowledged-writes-survive)/],
+  ["converge", "B61", /✗ workloads\/replicasets-converge/],
+  ["converge", "K59", /✗ workloads\/deployments-converge/],
 ])("the test of %s fails with %s, and its seed and path repeat that", { timeout: 600_000 }, async (name, id, cause) => {
   const project = await InstalledProject.create();
   // Trying the fixes of known findings would take most of the time.

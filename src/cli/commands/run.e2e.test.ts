@@ -1,6 +1,7 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import process from "node:process";
+import { afterEach, beforeEach, describe, expect, onTestFinished, test } from "vitest";
 import { COUNTER, FIXTURES, has, inProcess, Reports, scenariosOf, seatrial, seedWith } from "../../../test/cli.ts";
 import type { Failure } from "../../engine/harness/results/failure.ts";
 import type { CampaignResult, SuiteResult } from "../../engine/harness/results/result.ts";
@@ -192,13 +193,45 @@ describe("a campaign", () => {
   test("compares scenario files with their expectations", async () => {
     const odd = reports.at("odd.yaml");
     writeFileSync(odd, "suite: counter\nsystem: {counters: 1}\nphases: {chaosMs: 10}\nexpect: {verdict: violated}\n");
-    const { status, stdout } = await run("--scenario", "scenarios/counter", odd);
+    const { status, stdout, stderr } = await run("--scenario", "scenarios/counter", odd);
+    expect(stderr).toContain(`The saved scenario ${odd} does not end as its file expects: expected it to violate`);
     expect(status).toBe(1);
     expect(stdout).toContain("after 3 runs");
     expect(lastRun().violations).toMatchObject([
       { property: "scenario/odd", explanation: "expected it to violate a property; it holds", run: null },
     ]);
   });
+});
+
+test.each([
+  [[], /now at run \d/],
+  [["--verbose"], /now at walk \d+ of run \d/],
+])("the progress line with the options %j matches %s", async (options, line) => {
+  writeFileSync(
+    reports.at("slow.mjs"),
+    `import { always, defineMachine, simulate } from "seatrial";
+    Error.stackTraceLimit = 100;
+    let hasWaited = false;
+    // The first walk lasts until the command has looked at its worker.
+    function waitOnce() {
+      const { stack } = new Error();
+      if (hasWaited || !stack.includes("pipeline") || stack.includes("walk-budget")) return;
+      hasWaited = true;
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 1500);
+    }
+    simulate("slow", {
+      machine: defineMachine({ state: { n: 0 }, durable: [], start: (turn) => turn.setTimer("tick", 1000), timer: waitOnce }),
+      processes: ["a"],
+      properties: [always("small", (nodes) => nodes.every(({ state }) => state.n === 0))],
+    });`,
+  );
+  const { isTTY } = process.stderr;
+  onTestFinished(() => void Object.assign(process.stderr, { isTTY }));
+  process.stderr.isTTY = true;
+  const args = ["run", "slow.mjs", "--seed", "1", "--runs", "10", "--workers", "1", "--search", "walks", ...options];
+  const { stderr } = await inProcess(args, reports.path);
+  expect(stderr).toMatch(line);
+  expect(stderr.includes("walk")).toBe(options.length > 0);
 });
 
 describe("two modules with the same name for their suites", () => {
@@ -252,8 +285,11 @@ describe("two modules with the same name for their suites", () => {
   test("may be one module before and after a move, so its failure still runs", async () => {
     write("before.mjs", 0);
     await runIn("", "before.mjs");
+    const [file] = failures();
     renameSync(reports.at("before.mjs"), reports.at("after.mjs"));
-    expect((await runIn("", "after.mjs", "--bail")).stdout).toContain("violated in a saved scenario");
+    expect((await runIn("", "after.mjs")).stderr).toContain(
+      `Found a violation of "small" in the saved scenario ${join("reports", "failures", file!)}`,
+    );
   });
 });
 

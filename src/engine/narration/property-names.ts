@@ -17,6 +17,17 @@ export function withPropertyNames(suites: readonly { readonly properties: readon
   });
 }
 
+/** Names a violated property in a line of progress, such as `"one leader" in run 3: a and b lead`. */
+export function describeViolation(
+  suite: { readonly properties: readonly NamedProperty[] },
+  { property, explanation }: { readonly property: string; readonly explanation: string },
+  where?: string,
+): string {
+  const name = propertyNameIn(suite, property);
+  const reason = withoutName(explanation, name);
+  return `"${name}"${where === undefined ? "" : ` in ${where}`}${reason && `: ${reason}`}`;
+}
+
 /** Removes the part of an explanation that only repeats the name of its property. The rest may be empty. */
 export function withoutName(explanation: string, name: string): string {
   const repetition = `does not hold: ${name}`;

@@ -3,6 +3,7 @@ import { addRun, emptyTotals, runCount } from "../../engine/harness/campaign/cam
 import type { CampaignResult, SuiteResult } from "../../engine/harness/results/result.ts";
 import { errorNameOf } from "../../engine/harness/run/condition-error.ts";
 import { pluralize } from "../../engine/narration/numbers.ts";
+import { describeViolation, withPropertyNames } from "../../engine/narration/property-names.ts";
 import { unlessAborted } from "../abort.ts";
 import {
   type CorpusEntry,
@@ -71,7 +72,7 @@ export class CorpusRunner {
   /** Says how many files have run, or returns null if all have. */
   describeProgress(): string | null {
     const total = this.#first.length + this.#later.length;
-    return this.#ended < total ? `${this.#ended} of ${pluralize(total, "corpus file")}` : null;
+    return this.#ended < total ? `${this.#ended} of ${pluralize(total, "saved scenario")}` : null;
   }
 
   /** @param onFile is called whenever a file has run */
@@ -151,7 +152,7 @@ export class CorpusRunner {
   async #runAlone(entries: readonly CorpusEntry[]): Promise<StopReason | null> {
     const { progress, plan, bail } = this.#run;
     if (entries.length === 0) return null;
-    const show = () => progress.update(this.describeProgress() ?? "all corpus files have run");
+    const show = () => progress.update(this.describeProgress() ?? "all saved scenarios have run");
     progress.begin(plan.suite);
     show();
     const hasFailed = await this.#runFiles(entries, show);
@@ -161,7 +162,7 @@ export class CorpusRunner {
 
   /** Returns whether one of the files fails. A file that an interrupt has cut off gets no answer. */
   async #runFiles(entries: readonly CorpusEntry[], onFile: () => void): Promise<boolean> {
-    const { pool, signal, selfCheck, triage, progress } = this.#run;
+    const { pool, signal, selfCheck, triage, progress, bail } = this.#run;
     const answers = await Promise.all(
       entries.map((entry) =>
         unlessAborted(runCorpusEntry(pool, entry, selfCheck), signal)
@@ -183,9 +184,16 @@ export class CorpusRunner {
       const compared = comparison ? { ...mismatch, comparison: comparison.reason } : mismatch;
       this.#answers.set(entries[i]!, { ...answer, mismatch: compared, isPreexisting });
       if (mismatch === null || isPreexisting) continue;
-      progress.say(`✗ ${mismatch.property}: ${mismatch.explanation}  (${entry.file})`);
+      // A campaign that stops at its first violation is about to print it in full.
+      if (!bail) progress.say(describeMismatch(answer, mismatch));
       hasFailed = true;
     }
     return hasFailed;
   }
+}
+
+function describeMismatch({ entry: { suite, file }, result: { verdict } }: CorpusRun, mismatch: Mismatch): string {
+  return verdict.kind === "violated" && verdict.violation.property === mismatch.property
+    ? `Found a violation of ${describeViolation(suite, verdict.violation, `the saved scenario ${file}`)}`
+    : `The saved scenario ${file} does not end as its file expects: ${withPropertyNames([suite], mismatch.explanation)}`;
 }

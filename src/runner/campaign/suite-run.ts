@@ -29,6 +29,7 @@ import type { CorpusEntry } from "../loader/corpus.ts";
 import type { SuiteHome } from "../loader/failure-owner.ts";
 import { type Progress, progressOf, secondsSince } from "../progress.ts";
 import { ReplayCommands, type ReplaySettings } from "../replay/command.ts";
+import type { Activity } from "../tasks/activity.ts";
 import { hashOf, obligationsOf, takeFingerprint } from "../tasks/fingerprint.ts";
 import type { TaskRunner } from "../tasks/tasks.ts";
 import {
@@ -79,6 +80,8 @@ export interface RunContext extends Session {
   readonly selfCheck: boolean;
   /** Whether to write an HTML page next to each failure file. */
   readonly html: boolean;
+  /** Whether progress lines name searches and their attempts. */
+  readonly verbose?: boolean | undefined;
   readonly secondsMax: number;
   readonly runSecondsMax: number;
   /** The options of the command that a replay must repeat. */
@@ -261,14 +264,15 @@ async function sharedCacheFor({ suite, pool, coverage }: SuiteRun): Promise<Camp
 }
 
 async function runGenerated(run: SuiteRun, files: CorpusRunner): Promise<CampaignOutcome> {
-  const { work, plan, progress, signal, bail, selfCheck, secondsMax, runSecondsMax } = run;
+  const { work, plan, progress, signal, bail, selfCheck, secondsMax, runSecondsMax, verbose = false } = run;
   const total = plan.runs === RUNS_UNBOUNDED ? null : runCount(plan);
   const searching = plan.verification && new SearchProgress(progress, plan.verification);
   let errors = 0;
   let state = progressOf(new BatchCollector(), total);
   const unusualRuns = walksOfSuite(run.suite)?.screening === undefined ? 0 : EARLY_RUNS;
   // The number of runs may stand still for a long time, while corpus files and side searches take their turns.
-  const show = (attempt = "") => {
+  const show = (activity?: Activity) => {
+    const attempt = activity?.[verbose ? "verbose" : "brief"] ?? "";
     const others = [files.describeProgress(), attempt === "" ? null : `now at ${attempt}`];
     progress.update({ ...state, unusualRuns, others: others.filter((text) => text !== null) });
   };
@@ -278,10 +282,10 @@ async function runGenerated(run: SuiteRun, files: CorpusRunner): Promise<Campaig
     for (const found of batch.violations) run.collector.saveEarly(foundRunOf(run, found), found.run);
     // Print only the first few errors, because a single mistake can make every run end with one.
     for (const { run: number, attempt, message } of batch.faults)
-      if (errors++ < COMMANDS_MAX)
-        progress.say(
-          `! error in ${describeRun({ run: number, attempt })}, scenario seed ${runSeedOf(plan.seed, number) >>> 0}: ${message.split("\n")[0]}`,
-        );
+      if (errors++ < COMMANDS_MAX) {
+        const seed = verbose ? `, scenario seed ${runSeedOf(plan.seed, number) >>> 0}` : "";
+        progress.say(`! error in ${describeRun({ run: number, attempt }, verbose)}${seed}: ${message.split("\n")[0]}`);
+      }
     state = progressOf(tally, total);
     show();
   };

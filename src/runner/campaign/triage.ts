@@ -15,6 +15,7 @@ import type { SuiteResult } from "../../engine/harness/results/result.ts";
 import { causeKeyOf } from "../../engine/harness/run/cause.ts";
 import type { RunResult } from "../../engine/harness/run/run.ts";
 import type { AnySuite } from "../../engine/harness/suite/suite.ts";
+import { describeViolation } from "../../engine/narration/property-names.ts";
 import type { Base } from "../base/base.ts";
 import { foundRunOf } from "../failure-files.ts";
 import { type CorpusEntry, isInSearchCorpus, type Mismatch, scenarioOfEntry } from "../loader/corpus.ts";
@@ -77,7 +78,7 @@ export class Triage implements Screen {
       this.#early.delete(keyOf(found));
       const compared = { ...found, comparison: reason };
       if (isPreexisting) {
-        this.#announce(found, describeRun(found));
+        this.#announce(found, describeRun(found, this.#context.verbose === true));
         this.#tally.add({ ...joinBatches([]), violations: [compared] });
         if (found.attempt === undefined) this.#endedRuns++;
         continue;
@@ -104,7 +105,7 @@ export class Triage implements Screen {
     const found = { scenario: scenarioOfEntry(entry), violation: verdict.violation, hash, events };
     const isTest = entry.kind === "scenario" && !isInSearchCorpus(entry);
     const comparison = await this.#compare(found, isTest ? entry.file : undefined);
-    if (comparison.isPreexisting) this.#announce(found, entry.file);
+    if (comparison.isPreexisting) this.#announce(found, `the saved scenario ${entry.file}`);
     return comparison;
   }
 
@@ -146,7 +147,7 @@ export class Triage implements Screen {
   #announce({ violation }: ComparedRun, where: string): void {
     if (this.#announced.has(violation.property)) return;
     this.#announced.add(violation.property);
-    this.#context.progress.say(`Pre-existing: ${violation.property}, ${where}: ${violation.explanation}`);
+    this.#context.progress.say(`Pre-existing: ${describeViolation(this.#suite, violation, where)}`);
   }
 }
 

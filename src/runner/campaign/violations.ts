@@ -13,7 +13,7 @@ import type { RunResult, Violation } from "../../engine/harness/run/run.ts";
 import type { Scenario } from "../../engine/harness/suite/scenario.ts";
 import type { AnySuite } from "../../engine/harness/suite/suite.ts";
 import { pluralize } from "../../engine/narration/numbers.ts";
-import { propertyNameIn, withoutName } from "../../engine/narration/property-names.ts";
+import { describeViolation } from "../../engine/narration/property-names.ts";
 import { isInCi } from "../../os/ci.ts";
 import { displayPath } from "../../os/files.ts";
 import { TERMINATED, unlessAborted } from "../abort.ts";
@@ -99,7 +99,7 @@ export class ViolationCollector {
    */
   saveEarly(found: FoundRun, run: number): void {
     const { output, progress, modules, bail } = this.#context;
-    const { property, explanation } = found.violation;
+    const { property } = found.violation;
     const cause = causeKeyOf(found.violation);
     const before = this.#early.get(cause);
     if (before !== undefined && before.run <= run) return;
@@ -109,10 +109,9 @@ export class ViolationCollector {
     if (before === undefined) {
       const { injectedFaults } = detailsOf(found.violation);
       const faults = injectedFaults === undefined ? "" : ` (injected: ${injectedFaults})`;
-      const name = this.#loaded === null ? property : propertyNameIn(this.#loaded, property);
-      const reason = withoutName(explanation, name);
+      const text = describeViolation(this.#loaded ?? { properties: [] }, found.violation);
       // A campaign that stops at its first violation is about to print it in full.
-      if (!bail) progress.say(`Found a violation of "${name}"${reason && `: ${reason}`}${faults}`);
+      if (!bail) progress.say(`Found a violation of ${text}${faults}`);
       this.#announced.push({ run, violation: found.violation });
     } else output.remove(before.file);
     this.#early.set(cause, { property, run, file });

@@ -10,7 +10,7 @@ import { distinctExemptions, type RunResult, type Violation } from "../../engine
 import type { Scenario } from "../../engine/harness/suite/scenario.ts";
 import type { AnySuite } from "../../engine/harness/suite/suite.ts";
 import { decideRun } from "../../engine/harness/verdict/decisions.ts";
-import { SUBJECTS } from "../../engine/harness/verdict/statement.ts";
+import { describeSingleRun, SUBJECTS } from "../../engine/harness/verdict/statement.ts";
 import { formatCount, pluralize } from "../../engine/narration/numbers.ts";
 import { propertyNameIn, withoutName } from "../../engine/narration/property-names.ts";
 import { citedSourceOf } from "../../engine/narration/sources.ts";
@@ -240,7 +240,7 @@ export function finalVerdictLine(replayed: ReplayedRun): string {
   if (replay.outcome.kind === "fault") return `Verdict: ${paint.bad("ERROR")}`;
   const { result } = replay.outcome;
   const { verdict } = result;
-  const run = `this run of ${SUBJECTS[testedBy(suite)]}`;
+  const run = describeSingleRun(suite);
   if (verdict.kind === "unknown") return `Verdict: ${paint.doubtful("UNDECIDED")} in ${run}`;
   const fails = isUnexpected(replayed, result);
   if (verdict.kind === "violated") {

@@ -63,7 +63,9 @@ export async function performBatch(
     return Date.now() < untilMs;
   };
   const onAttempt: PipelineOptions["onAttempt"] = (run, { isMain, noun }, index) => {
-    if (task.activity !== undefined) writeActivity(task.activity, isMain ? "" : `${noun} ${index + 1} of run ${run}`);
+    if (task.activity === undefined) return;
+    if (isMain) writeActivity(task.activity, "");
+    else writeActivity(task.activity, `run ${run}`, `${noun} ${index + 1} of run ${run}`);
   };
   const toleratesSlowness = (run: number, reason: string) => {
     if (task.activity !== undefined) writeActivity(task.activity, `run ${run}, which is slow because ${reason}`);

@@ -1,7 +1,7 @@
 import { performance } from "node:perf_hooks";
 import { type BatchResult, type CampaignPlan, joinBatches } from "../../engine/harness/campaign/campaign.ts";
 import { secondsSince } from "../progress.ts";
-import { createActivity, readActivity } from "../tasks/activity.ts";
+import { type Activity, createActivity, readActivity } from "../tasks/activity.ts";
 import type { PatchedBug } from "../tasks/attribution.ts";
 import type { SharedCache } from "../tasks/shared-cache.ts";
 import type { BatchTask } from "../tasks/tasks.ts";
@@ -43,7 +43,7 @@ export interface BatchOptions {
   /** Called every second during an exhaustive search, with its run number and its number of states. */
   readonly onStates?: (run: number, states: number) => void;
   /** Called every second during a batch, with the name of its current attempt. That of a usual generated run is empty. */
-  readonly onActivity?: (attempt: string) => void;
+  readonly onActivity?: (attempt: Activity) => void;
 }
 
 /** How long a search may go without a new state once its time is up. */
@@ -137,7 +137,7 @@ function watchRuns(
     const secondsMax = states >= 0 && Date.now() > untilMs ? Math.min(runSecondsMax, OVERTIME_SECONDS) : runSecondsMax;
     if (run < 0 || secondsSince(since) <= secondsMax) return;
     const stuck = `the search found no new state for ${secondsMax} s; a step or a condition probably never returns`;
-    const late = `the run took longer than ${secondsMax} s (--run-timeout)${attempt === "" ? "" : `, at ${attempt}`}`;
+    const late = `the run took longer than ${secondsMax} s (--run-timeout)${attempt.verbose === "" ? "" : `, at ${attempt.verbose}`}`;
     controller.abort(states >= 0 ? stuck : late);
   };
   const timer = setInterval(check, Math.min(1000, runSecondsMax * 250));

@@ -7,6 +7,8 @@ import { sumBy } from "../../simulator/collections.ts";
 import { lacksMainSearch } from "../campaign/search-rows.ts";
 import type { CampaignResult, SuiteResult } from "../results/result.ts";
 import { sideSearchesOf } from "../results/search-results.ts";
+import { testedBy } from "../results/suite-result.ts";
+import type { AnySuite } from "../suite/suite.ts";
 import { decideSuite } from "./decisions.ts";
 import {
   describeSharedTime,
@@ -44,6 +46,11 @@ export function runCountOf(suites: readonly SuiteResult[]): number {
 export function subjectOf(suites: readonly Pick<SuiteResult, "tested">[]): string | null {
   const subjects = [...new Set(suites.flatMap(({ tested }) => tested ?? []))];
   return subjects.length === 0 ? null : joinNames(subjects.map((subject) => SUBJECTS[subject]));
+}
+
+/** Returns the words for the verdict of one scenario, such as `this run of your code`. */
+export function describeSingleRun(suite: AnySuite): string {
+  return `this run of ${SUBJECTS[testedBy(suite)]}`;
 }
 
 /** Whether a campaign has generated fewer runs than its plan or its default. */
