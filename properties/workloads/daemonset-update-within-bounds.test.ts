@@ -26,6 +26,12 @@ test("at most maxUnavailable nodes lose their available pod", () => {
   expect(story({}, ...broken).deletes(old(2)).violated).toMatch(/3 of 3 nodes/);
 });
 
+test("a pod that an earlier sync has deleted counts as unavailable until the expectations may have expired", () => {
+  const secondAfter = (seconds: number) => story({}).deletes(old(0)).ends().after(seconds).deletes(old(1)).violated;
+  expect(secondAfter(1)).toBe("deletes the available pod web-1: 2 of 3 nodes then have none, but maxUnavailable is 1");
+  expect(secondAfter(300)).toBeNull();
+});
+
 test("at most maxSurge nodes get a second pod, which is available before the first goes", () => {
   const surge = { maxSurge: 1, maxUnavailable: 0 };
   expect(story(surge, next(0, true)).deletes(old(0)).creates(next(1, false)).violated).toBeNull();

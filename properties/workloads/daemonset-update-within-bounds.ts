@@ -1,9 +1,11 @@
+import type { Micros } from "../../models/kernel/index.ts";
 import type { ApiRequest } from "../../models/machinery/api.ts";
-import type { DaemonSet, Pod } from "../../models/machinery/kinds/index.ts";
+import type { DaemonSet, Pod, Uid } from "../../models/machinery/kinds/index.ts";
 import { isSuccess } from "../../models/machinery/status.ts";
-import type { ClusterProperty } from "../cluster/cluster-property.ts";
-import { isActive } from "../cluster/objects.ts";
-import type { Moment, Sync } from "../controllers/sync.ts";
+import type { ClusterContext, ClusterProperty } from "../cluster/cluster-property.ts";
+import { isActive, uidOf } from "../cluster/objects.ts";
+import { leadersOf } from "../controllers/leaders.ts";
+import { answerOf, type Moment, type Sync } from "../controllers/sync.ts";
 import { count, isAvailable } from "./apps/counts.ts";
 import {
   byPlacements,
@@ -15,11 +17,13 @@ import {
 } from "./apps/daemonsets.ts";
 import { hasRevision, unlessClaimingRevisions, updateRevisionIn } from "./apps/revisions.ts";
 import { checkRequests, createdBy, deletedBy } from "./apps/workload-syncs.ts";
+import { expectsUntil } from "./known-pods.ts";
 import { nodeOf } from "./one-daemon-pod-on-a-node.ts";
 
 /**
  * Checks that a DaemonSet's rolling update respects `maxUnavailable` and `maxSurge`, according to the controller's view
- * when it decides. Pods that are not available may be replaced at any time.
+ * when it decides. A pod that the controller has deleted is not available, even if its cache does not show that yet.
+ * Pods that are not available may be replaced at any time.
  */
 export const daemonSetUpdateWithinBounds: ClusterProperty = {
   id: "workloads/daemonset-update-within-bounds",
@@ -28,11 +32,30 @@ export const daemonSetUpdateWithinBounds: ClusterProperty = {
     "An update of a DaemonSet leaves at most maxUnavailable nodes without an available pod, and gives at most maxSurge nodes a second one.",
   source:
     'kubernetes API, RollingUpdateDaemonSet: "maxUnavailable: the maximum number of DaemonSet pods that can be unavailable during the update"; pkg/controller/daemon/update.go, rollingUpdate',
-  monitor: (context) =>
-    checkRequests(context, { daemonset: unlessClaimingRevisions(byPlacements(changesPods, checkRequest)) }),
+  monitor(context) {
+    const hasDeleted = followDeletions(context);
+    const check = byPlacements(changesPods, (...given) => checkRequest(hasDeleted, ...given));
+    return checkRequests(context, { daemonset: unlessClaimingRevisions(check) });
+  },
 };
 
+/** Whether the leader of a sync has deleted a pod for the same set, and must still remember that. */
+type HasDeleted = (sync: Sync<DaemonSet>, pod: Pod) => boolean;
+
+function followDeletions(context: ClusterContext): HasDeleted {
+  const expectedUntil = new Map<string, Micros>();
+  const keyOf = ({ leader, owner }: Sync, pod: Uid) => `${leader.identity} ${uidOf(owner)} ${pod}`;
+  leadersOf(context).listen("daemonset", {
+    answered(sync, exchange) {
+      const pod = deletedBy(exchange.request, "pods") && answerOf(exchange);
+      if (pod) expectedUntil.set(keyOf(sync, uidOf(pod)), expectsUntil(sync));
+    },
+  });
+  return (sync, pod) => sync.leader.nowUs < (expectedUntil.get(keyOf(sync, uidOf(pod))) ?? -Infinity);
+}
+
 function checkRequest(
+  hasDeleted: HasDeleted,
   placements: Placements,
   sync: Sync<DaemonSet>,
   request: ApiRequest,
@@ -45,7 +68,8 @@ function checkRequest(
   const update = updateRevisionIn(sync);
   const done = sync.exchanges.filter(({ response }) => isSuccess(response)).map((one) => one.request);
   const gone = new Set(done.map((one) => deletedBy(one, "pods")));
-  const serves = (pod: Pod) => isActive(pod) && isAvailable(pod, set, moment.wall) && !gone.has(pod.metadata.name);
+  const serves = (pod: Pod) =>
+    isActive(pod) && isAvailable(pod, set, moment.wall) && !gone.has(pod.metadata.name) && !hasDeleted(sync, pod);
   const isNew = (pod: Pod) => isActive(pod) && hasRevision(set, pod, update);
   const nodes = [...placements].map(([name, placement]) => ({ name, ...placement }));
   const created = createdBy<Pod>(request, "pods");

@@ -75,9 +75,9 @@ function unseenWrite(before: Sync, { moments }: Sync, own: ResourceName): string
 }
 
 /**
- * Describes a deletion that a sync repeats although its cache of pods has not changed since the sync before. No event
- * can then have met the expectations (controller_utils.go, ControllerExpectations). A StatefulSet has no expectations,
- * and a Job that ends sets none.
+ * Describes a deletion that a sync repeats although its cache of pods has not changed since the sync before. The event
+ * that the expectations wait for cannot have come then (controller_utils.go, ControllerExpectations). A StatefulSet has
+ * no expectations, and a Job that ends sets none.
  */
 function unseenDeletion(before: Sync, { owner, leader }: Sync, request: ApiRequest): string | null {
   const name = owner.kind !== "StatefulSet" && owner.kind !== "Job" ? deletedBy(request, "pods") : null;

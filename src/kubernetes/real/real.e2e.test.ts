@@ -27,26 +27,37 @@ beforeEach(({ skip }) => {
   if (process.env["SEATRIAL_UPSTREAM"] !== "1") skip("SEATRIAL_UPSTREAM=1 runs it: it builds Kubernetes");
 });
 
+/**
+ * Returns the attribution of the first violation of a scenario, or null if it holds with that many seeds.
+ *
+ * @param file defaults to the finding's own scenario
+ */
+async function attributeFirstViolation(name: string, id: string, seeds: number, file?: string) {
+  const suite = await patched.suite(name);
+  const findings = loadFindings([suite]);
+  const { scenario } = loadScenario([suite], file ?? findings.find((one) => one.id === id)!.finding.scenario!);
+  const attributor = new ViolationAttributor(patched, suite.name, findingsForWorkers(findings), null);
+  for (let seed = scenario.seed; seed < scenario.seed + seeds; seed++) {
+    const { verdict } = runScenario(suite, { ...scenario, seed });
+    if (verdict.kind === "violated") return attributor.attribute({ ...scenario, seed }, verdict.violation);
+  }
+  return null;
+}
+
 test.each(Object.entries(SOURCES).flatMap(([name, { fixes }]) => Object.keys(fixes).map((id) => [id, name])))(
   "the real code shows %s, and its fix explains it",
   { timeout: BUILD_MS },
   async (id, name) => {
-    const suite = await patched.suite(name);
-    const findings = loadFindings([suite]);
-    const { scenario } = loadScenario([suite], findings.find((one) => one.id === id)!.finding.scenario!);
-    const attributor = new ViolationAttributor(patched, suite.name, findingsForWorkers(findings), null);
-    for (let seed = scenario.seed; seed < scenario.seed + SEEDS; seed++) {
-      const { verdict } = runScenario(suite, { ...scenario, seed });
-      if (verdict.kind !== "violated") continue;
-      expect(await attributor.attribute({ ...scenario, seed }, verdict.violation)).toEqual({
-        kind: "known",
-        findings: [id],
-      });
-      return;
-    }
-    expect.fail(`it holds with ${SEEDS} seeds`);
+    expect(await attributeFirstViolation(name, id, SEEDS)).toEqual({ kind: "known", findings: [id] });
   },
 );
+
+test("a known finding explains a DaemonSet's second deletion of a pod", { timeout: BUILD_MS }, async () => {
+  const id = "daemonset-miscounts-deletions";
+  const file = "scenarios/real/daemon-deletion-counted-twice.yaml";
+  // About one order of goroutines in a hundred shows it.
+  expect(await attributeFirstViolation("control-plane", id, 1000, file)).toEqual({ kind: "known", findings: [id] });
+});
 
 test("a campaign has the same hash on one and on two workers", { timeout: BUILD_MS }, () => {
   const [one, two] = ["1", "2"].map((workers) => {

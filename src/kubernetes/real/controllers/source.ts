@@ -18,6 +18,7 @@ const GRAPH = "garbagecollector/graph_builder";
 const ADD_POD = "addPod(logger klog.Logger, obj interface{})";
 const UPDATE_POD = "updatePod(logger klog.Logger, old, cur interface{})";
 const DELETE_POD = "deletePod(logger klog.Logger, obj interface{})";
+const EXPECT_DAEMON_PODS = "dsc.expectations.SetExpectations(logger, dsKey, createDiff, deleteDiff)";
 
 const AWAITS_CREATIONS = after(
   "controller_utils",
@@ -70,12 +71,25 @@ const FIXES: RealSource["fixes"] = {
   "daemonset-expects-pods-of-its-predecessor": [
     before(
       DAEMON,
-      "dsc.expectations.SetExpectations(logger, dsKey, createDiff, deleteDiff)",
+      EXPECT_DAEMON_PODS,
       'if createDiff+deleteDiff > 0 && dsc.isReplaced(ds) { return fmt.Errorf("the DaemonSet has been replaced") }',
     ),
   ],
   "daemonset-ignores-a-deleted-node": [
     after(DAEMON, "dsc.nodeLister = nodeInformer.Lister()", "dsc.watchDeletedNodes(nodeInformer.Informer())"),
+  ],
+  "daemonset-miscounts-deletions": [
+    before(DAEMON, EXPECT_DAEMON_PODS, "expectDeletions(dsKey, podsToDelete[:deleteDiff])"),
+    before(
+      DAEMON,
+      'logger.V(4).Info("Pod deleted"',
+      "if ignoresDeletion(dsKey, pod.Name) { dsc.enqueueDaemonSet(ds); return }",
+    ),
+    first(
+      DAEMON,
+      "podsToDelete[ix], ds); err != nil",
+      "if ignoresDeletion(dsKey, podsToDelete[ix]) { dsc.expectations.RaiseExpectations(logger, dsKey, 0, 1) }",
+    ),
   ],
   "daemonset-relabels-outdated-pods": [
     and("daemon/update", "!= keepCur.Labels[apps.DefaultDaemonSetUniqueLabelKey]", "!keepsItsHash(pod, curHistories)"),
