@@ -180,3 +180,18 @@ test("variations have other seeds and times, and keep all actions within the fau
   for (const { faults, workload, phases } of varied)
     for (const { atMs } of [...faults, ...workload]) expect(atMs).toBeLessThanOrEqual(phases.chaosMs);
 });
+
+test("about half of the variations of a script wait a moment after each timer", () => {
+  const timer = { kind: "timer", process: COUNTER.system(TIMED).processes[0]!.id, name: "election" } as const;
+  const script = {
+    ...TIMED,
+    faults: [],
+    workload: [],
+    schedule: { kind: "script", allows: [], events: [timer, timer] },
+  } as const;
+  const varied = Array.from({ length: 40 }, (_, number) => varyScenario(COUNTER, script, number).schedule);
+  const delayed = varied.flatMap((one) => (one.kind === "script" && one.events.length > 2 ? [one.events] : []));
+  expect(delayed.length / varied.length).toBeCloseTo(0.5, 0.5);
+  const wait = { kind: "wait", ms: expect.toSatisfy((ms) => ms >= 0.1 && ms <= 2) };
+  for (const events of delayed) expect(events).toEqual([timer, wait, timer, wait]);
+});

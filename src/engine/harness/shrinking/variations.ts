@@ -12,6 +12,9 @@ const VARIATIONS = { events: 2_000_000, min: 16, max: 512 };
 /** The largest factor by which a variation stretches or compresses times: those of a timed scenario, and a script's waits. */
 const STRETCH_MAX = { timed: 1.25, script: 2 };
 
+/** The bounds of the wait that some variations add after each timer of a script. It is shorter than a usual latency. */
+const TIMER_DELAY_MS = { min: 0.1, max: 2 };
+
 /** Returns the number of variations that are worth running for a scenario whose run has this many events. */
 export function variationsMax(events: number): number {
   return Math.max(VARIATIONS.min, Math.min(VARIATIONS.max, Math.floor(VARIATIONS.events / Math.max(events, 1))));
@@ -20,7 +23,8 @@ export function variationsMax(events: number): number {
 /**
  * Returns a variation of a scenario. That of a timed scenario has another seed, and so other latencies and timeouts.
  * Every second one also stretches the times of the faults and operations. A script fixes the order of events whatever
- * the seed is, so all its variations stretch its waits, and every third one keeps the seed.
+ * the seed is, so all its variations stretch its waits, and every third one keeps the seed. A script's timers fire as
+ * early as they can, so its race may be decided by microseconds. Half of its variations therefore wait after each timer.
  *
  * A suite may refuse the stretched times, as a component run does if it gets too short. Such a variation keeps the times
  * of the scenario, so every variation of a valid scenario is valid.
@@ -56,7 +60,7 @@ function stretchTimes(scenario: Scenario, key: StreamKey, number: number): Scena
       event.kind === "wait"
         ? { ...event, ms: scaleMs(event.ms, drawFactor(max, number % 2 === 0 ? 1 : 2 * i + 3)) }
         : event;
-    return { ...scenario, schedule: { ...schedule, events: schedule.events.map(stretch) } };
+    return { ...scenario, schedule: { ...schedule, events: delayTimers(schedule.events.map(stretch), key, number) } };
   }
   const factor = number % 2 === 0 ? 1 : drawFactor(STRETCH_MAX.timed, 1);
   const stretch = <T extends { readonly atMs: number }>(action: T) => ({
@@ -69,6 +73,14 @@ function stretchTimes(scenario: Scenario, key: StreamKey, number: number): Scena
     workload: workload.map(stretch),
     phases: { ...phases, chaosMs: scaleMs(phases.chaosMs, factor) },
   };
+}
+
+function delayTimers(events: readonly ScriptEvent[], key: StreamKey, number: number): readonly ScriptEvent[] {
+  const own = streamKey(randomBits(key, number, 0), "timer delays");
+  if (randomBits(own, 0, 0) < 0) return events;
+  const { min, max } = TIMER_DELAY_MS;
+  const wait = { kind: "wait", ms: scaleMs(min, (max / min) ** randomUniform(own, 0, 1)) } as const;
+  return events.flatMap((event) => (event.kind === "timer" ? [event, wait] : event));
 }
 
 function scaleMs(ms: number, factor: number): number {
