@@ -62,7 +62,7 @@ export class InstalledProject {
 
   /** Runs a program in the project, such as `npx`. */
   run(command: string, args: readonly string[], env: NodeJS.ProcessEnv = {}): Finished {
-    return run(this.path, command, args, env);
+    return runAsUser(this.path, command, args, env);
   }
 
   /** Runs the installed `seatrial` in the project. */
@@ -140,7 +140,12 @@ function link(target: string, path: string): void {
 }
 
 /** Runs a program as a user's shell would: without the variables of vitest, of npm scripts and of CI. */
-function run(cwd: string, command: string, args: readonly string[], added: NodeJS.ProcessEnv = {}): Finished {
+export function runAsUser(
+  cwd: string,
+  command: string,
+  args: readonly string[],
+  added: NodeJS.ProcessEnv = {},
+): Finished {
   const inherited = Object.entries(process.env).filter(
     ([name]) =>
       !/^(VITEST.*|CI|GITHUB_.*|FORCE_COLOR|INIT_CWD|npm_(package|lifecycle)_.*|npm_config_local_prefix)$/.test(name),
@@ -157,6 +162,6 @@ function run(cwd: string, command: string, args: readonly string[], added: NodeJ
 }
 
 function mustRun(cwd: string, command: string, args: readonly string[]): void {
-  const { status, stdout, stderr } = run(cwd, command, args);
+  const { status, stdout, stderr } = runAsUser(cwd, command, args);
   if (status !== 0) throw new Error(`${command} ${args.join(" ")} ended with status ${status}\n${stdout}${stderr}`);
 }

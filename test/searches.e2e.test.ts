@@ -1,19 +1,17 @@
 /**
- * Every search against every feature of a campaign. Each search has a simulation of its name in `fixtures/searches`,
- * with a bug that only this search finds.
+ * Every search with known findings, mutants, `--self-check` and the options that select a search. Each search has a
+ * simulation of its name in `fixtures/searches`, with a bug that only this search finds. `contract` has the tests of
+ * replays, regressions, bases, shards and queues, with real subjects.
  */
-import type { ChildProcess } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import process from "node:process";
-import { split } from "shlex";
 import { afterAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import type { CampaignResult, SuiteResult } from "../src/engine/harness/results/result.ts";
 import { STRATEGIES } from "../src/engine/searches/strategies.ts";
 import { suiteNamed, suitesIn } from "../src/runner/loader/suites.ts";
-import { HAS_REDIS, TestRedis } from "../src/runner/queue/testing.ts";
 import { runTest, verifyInTest } from "../src/runner/test-run.ts";
-import { FIXTURES, inProcess, seatrial } from "./cli.ts";
+import { FIXTURES, inProcess } from "./cli.ts";
 import { Repository } from "./repository.ts";
 
 const SEARCHES = STRATEGIES.map(({ name }) => name);
@@ -37,9 +35,7 @@ const sound = new Repository();
 const broken = new Repository();
 const known = new Repository();
 sound.write(SOUND);
-const soundCommit = broken.commit(SOUND);
-const brokenCommit = broken.commit(BROKEN);
-broken.write({ "stock.mjs": `${BROKEN["stock.mjs"]}export const unrelated = 1;\n` });
+broken.write(BROKEN);
 known.write({ ...BROKEN, "scenarios/findings/empty-stock.yaml": FINDING });
 vi.stubEnv("XDG_CACHE_HOME", sound.at("reports"));
 
@@ -52,7 +48,7 @@ const COMMON = ["--suites", "suites.mjs", "--workers", "1"];
 const RUN = ["run", ...OF_RUN, ...COMMON, "--seed", "1", "--runs", "10", "--no-corpus"];
 const VERIFY = ["verify", OF_VERIFY, ...COMMON, "--bounds", "requests=3"];
 
-const campaigns = new Map<string, Promise<{ file: string; stdout: string; result: CampaignResult }>>();
+const campaigns = new Map<string, Promise<CampaignResult>>();
 
 /** Runs the campaign that has a search. The searches of `run` share one command. */
 async function campaign(search: string, project: Repository, ...options: readonly string[]) {
@@ -61,12 +57,11 @@ async function campaign(search: string, project: Repository, ...options: readonl
   const make = async (reports: string) => {
     const { status, stdout, stderr } = await inProcess([...args, "--reports", reports], project.top);
     expect([0, 1, 3], stdout + stderr).toContain(status);
-    const file = project.at(`${reports}/last-run.json`);
-    return { file, stdout, result: JSON.parse(readFileSync(file, "utf8")) };
+    return JSON.parse(readFileSync(project.at(`${reports}/last-run.json`), "utf8"));
   };
   if (!campaigns.has(key)) campaigns.set(key, make(`reports/${campaigns.size}`));
-  const made = await campaigns.get(key)!;
-  return { ...made, suite: made.result.suites.find(({ suite }) => suite === search)! };
+  const result = await campaigns.get(key)!;
+  return { result, suite: result.suites.find(({ suite }) => suite === search)! };
 }
 
 const rowOf = ({ suite, searches }: SuiteResult) => searches!.find(({ name }) => name === suite)!;
@@ -96,26 +91,6 @@ describe.each(SEARCHES)("%s", (search) => {
     expect(suite.violations[0]!.attempt?.search ?? suite.searches!.find(({ isMain }) => isMain)!.name).toBe(search);
   });
 
-  test("replays what the log names", async () => {
-    const { suite, stdout, file } = await campaign(search, broken);
-    const commands = [split(suite.violations[0]!.replay!.replace(/^.*? replay /, ""))];
-    // `verify` has no seed, and its log names no run.
-    if (!isOfVerify) {
-      const heading = new RegExp(`✗ ${search}: never negative.* run (\\d+)(?: \\((.*)\\))?`);
-      const [, run] = heading.exec(stdout)!;
-      commands.push([...COMMON, "--suite", search, "--seed", "1", "--run", run!]);
-      // Only a verbose report names the attempt.
-      const [, sameRun, attempt] = heading.exec((await inProcess(["report", file, "--verbose"], broken.top)).stdout)!;
-      expect([sameRun, attempt !== undefined]).toEqual([run, suite.violations[0]!.attempt !== undefined]);
-      if (attempt !== undefined) commands.push([...commands[1]!, "--attempt", attempt]);
-    }
-    for (const args of commands) {
-      const replayed = await inProcess(["replay", ...args], broken.top);
-      expect(replayed).toMatchObject({ status: 1, stdout: expect.stringContaining("✗ never negative") });
-      expect(replayed.stdout).toContain(`${search} (your code), replay of`);
-    }
-  });
-
   test("has a hash that the bug changes", async () => {
     const before = await campaign(search, sound, "--self-check");
     const after = await campaign(search, broken);
@@ -127,21 +102,6 @@ describe.each(SEARCHES)("%s", (search) => {
     expect((await campaign(search, sound, "--self-check")).suite.verdict).toBe("holds");
     const { result, suite } = await campaign(search, broken, "--self-check");
     expect([result.faults, factsOf(suite)]).toEqual([[], factsOf((await campaign(search, broken)).suite)]);
-  });
-
-  test("gives the same result in shards", async () => {
-    if (isOfVerify) return expectRefusal(["--shard", "1/2"], "depend on the results of earlier ones");
-    const parts = await Promise.all(["1/2", "2/2"].map((part) => campaign(search, broken, "--shard", part)));
-    const { stdout } = await inProcess(["report", ...parts.map(({ file }) => file), "--format", "json"], broken.top);
-    const merged = (JSON.parse(stdout) as CampaignResult).suites.find(({ suite }) => suite === search)!;
-    expect(factsOf(merged)).toEqual(factsOf((await campaign(search, broken)).suite));
-  });
-
-  test("tells a new violation from a pre-existing one", async () => {
-    if (isOfVerify) return expectRefusal(["--base", "HEAD"], "would hide every new one");
-    const withBase = async (commit: string) => (await campaign(search, broken, "--no-shrink", "--base", commit)).suite;
-    expect(await withBase(soundCommit)).toMatchObject({ violations: [{ property }], preexisting: [] });
-    expect(await withBase(brokenCommit)).toMatchObject({ violations: [], preexisting: [{ property }] });
   });
 
   test("applies known findings", async () => {
@@ -171,22 +131,17 @@ describe.each(SEARCHES)("%s", (search) => {
     expect([status, stdout]).toEqual([0, expect.stringContaining("✓ never negative: killed 1 mutant")]);
   });
 
-  test("has the verdict of the command in vitest", async () => {
+  test("applies known findings in vitest as the command does", async () => {
+    const { verdict } = (await campaign(search, known)).suite;
     const before = process.cwd();
     onTestFinished(() => process.chdir(before));
-    for (const project of [broken, known]) {
-      const { verdict, violations } = (await campaign(search, project)).suite;
-      process.chdir(project.top);
-      const suite = suiteNamed(await suitesIn("suites.mjs"), search);
-      const place = { module: "suites.mjs", reports: "reports/vitest" };
-      const result = isOfVerify
-        ? await verifyInTest(suite, { ...place, bounds: [{ requests: 3 }], seconds: undefined })
-        : await runTest(suite, { ...place, runs: 10, seed: 1 });
-      expect(result).toMatchObject({
-        verdict,
-        violations: violations.map(({ run, traceHash }) => ({ run, traceHash })),
-      });
-    }
+    process.chdir(known.top);
+    const suite = suiteNamed(await suitesIn("suites.mjs"), search);
+    const place = { module: "suites.mjs", reports: "reports/vitest" };
+    const result = isOfVerify
+      ? await verifyInTest(suite, { ...place, bounds: [{ requests: 3 }], seconds: undefined })
+      : await runTest(suite, { ...place, runs: 10, seed: 1 });
+    expect(result).toMatchObject({ verdict, violations: [] });
   });
 });
 
@@ -247,23 +202,6 @@ describe("a campaign with only one search", () => {
     const { status, stderr } = await only(sound, "component-runs", ...options.split(" "));
     expect([status, stderr]).toEqual([2, expect.stringContaining(reason)]);
   });
-});
-
-test.skipIf(!HAS_REDIS)("every search gives the same result on a queue", async () => {
-  const redis = await TestRedis.start();
-  let worker: ChildProcess | undefined;
-  const working = seatrial(["worker", redis.url, "--workers", "1"], (child) => {
-    worker = child;
-  });
-  onTestFinished(async () => {
-    worker?.kill("SIGKILL");
-    await working;
-    await redis.remove();
-  });
-  for (const search of SEARCHES) {
-    const { suite } = await campaign(search, broken, "--queue", redis.url);
-    expect(factsOf(suite), search).toEqual(factsOf((await campaign(search, broken)).suite));
-  }
 });
 
 test("a listed fault that a search cannot inject leaves it undecided, unlike one that a short campaign misses", async () => {

@@ -23,7 +23,7 @@ export const STRATEGIES: readonly Strategy[] = [
 ];
 
 /** The searches of a campaign with a change. Directed runs vary the generated run, so they follow it at once. */
-const WITH_CHANGE: readonly Strategy[] = [
+export const WITH_CHANGE: readonly Strategy[] = [
   directedComponentRuns,
   ...STRATEGIES.flatMap((strategy) => (strategy === timedRuns ? [strategy, directedRuns] : strategy)),
 ];
