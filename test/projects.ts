@@ -3,6 +3,8 @@
  * project that matches it, and the last project matches every file.
  */
 
+import process from "node:process";
+
 export const FOLDERS = "{src,models,properties,scenarios,test,upstream,bench}";
 
 interface Group {
@@ -29,7 +31,7 @@ const GROUPS: readonly Group[] = [
       "test/package/{on-demand,two-installations,usage}",
     ],
   },
-  // These exceptions to the next two projects run commands, and test nothing that depends on the version of Node.
+  // These exceptions to the later projects run commands, and test nothing that depends on the version of Node.
   {
     name: "e2e-commands",
     files: [
@@ -39,12 +41,14 @@ const GROUPS: readonly Group[] = [
       "test/package/go-project",
     ],
   },
+  { name: "e2e-contract", files: ["test/contract/*"] },
+  { name: "e2e-cluster-products", files: ["src/kubernetes/{check,operators,serve}/**/*"], sharesProcess: true },
   {
     name: "e2e-models",
     files: [
       "{models,properties,scenarios,upstream}/**/*",
       "src/{api,engine,raft-suites}/**/*",
-      "src/kubernetes/{check,cluster,operators,serve,suites}/**/*",
+      "src/kubernetes/{cluster,suites}/**/*",
       "src/entries/built-in-suites",
     ],
     sharesProcess: true,
@@ -61,12 +65,15 @@ const GROUPS: readonly Group[] = [
   { name: "e2e", files: [`${FOLDERS}/**/*`] },
 ];
 
+/** The files that CI runs in steps of their own. Vitest's option `--exclude` does not apply to projects. */
+const EXCLUDED = process.env["SEATRIAL_TEST_EXCLUDE"]?.split(/\s+/) ?? [];
+
 const patternsOf = ({ files }: Group) => files.map((file) => `${file}.e2e.test.ts`);
 
 export const END_TO_END_PROJECTS = GROUPS.map((group, index) => ({
   name: group.name,
   include: patternsOf(group),
-  exclude: ["**/node_modules/**", ...GROUPS.slice(0, index).flatMap(patternsOf)],
+  exclude: ["**/node_modules/**", ...EXCLUDED, ...GROUPS.slice(0, index).flatMap(patternsOf)],
   isolate: group.sharesProcess !== true,
   needsVite: group.needsVite === true,
 }));
