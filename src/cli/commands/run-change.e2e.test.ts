@@ -83,6 +83,13 @@ test("the reports say how each changed function has behaved, whatever the worker
   expect(JSON.parse(merged.stdout)).toMatchObject({ hashOfAllSearches, suites: [{ change }] });
 });
 
+test("a campaign without generated runs does not say that a function was never executed", async () => {
+  repository.write({ "rules.mjs": RULES.replace("500", "400") });
+  const { stdout } = await compare("--search", "walks");
+  expect(stdout).toContain("isLarge (rules.mjs:3) was not compared, because no run was generated");
+  expect(stdout).not.toContain("your change of");
+});
+
 test("a refactoring that moves a file never differs, and gets no further attempt", async () => {
   repository.commit({ "old.ts": RULES, "simulation.mjs": simulation({ rules: "./old" }) });
   rmSync(repository.at("old.ts"));

@@ -35,7 +35,8 @@ export function describeChange(change: ChangeResult): string {
 export function briefChangeLines(change: ChangeResult, base: string): readonly string[] {
   const { functions, values, differingRuns } = change;
   if (functions.length + values.length === 0) return [describeChange(change), ...notesOnChange(change, false)];
-  const lines = orderedFunctions(change).map((one) => `${describePlace(one)} ${describeEffect(one)}.`);
+  const effectOf = change.runs === 0 ? () => "was not compared, because no run was generated" : describeEffect;
+  const lines = orderedFunctions(change).map((one) => `${describePlace(one)} ${effectOf(one)}.`);
   const isHindered = Object.keys(change.obstacles).length > 0;
   const unnoticed = `No ${isHindered ? "compared " : ""}step differs from the base.`;
   return [
@@ -66,9 +67,9 @@ export function describePlace({ name, file, line }: ChangeResult["values"][numbe
   return `${name} (${file}:${line})`;
 }
 
-/** Returns the changed functions that no run of any suite has executed. */
+/** Returns the changed functions that no run of any suite has executed. Only generated runs can show that. */
 export function unexecutedFunctions(suites: readonly SuiteResult[]): readonly ChangedFunction[] {
-  const functions = suites.flatMap(({ change }) => change?.functions ?? []);
+  const functions = suites.flatMap(({ change }) => (change?.runs ? change.functions : []));
   return [...groupBy(functions, describePlace).values()].flatMap((bySuite) =>
     bySuite.every(({ reached, outside }) => reached + outside === 0) ? bySuite[0]! : [],
   );
