@@ -11,8 +11,8 @@ import { type Row, SHRINK_TIME, type Violation } from "./row.ts";
 export interface Clause {
   readonly name: string;
   readonly needsRedis?: true;
-  /** The option of this clause, with a value, if `verify` does not support it. */
-  readonly refusedByVerify?: readonly [option: string, value: string];
+  /** The option of this clause with a value, and the reason why `verify` does not support it. */
+  readonly refusedByVerify?: readonly [option: string, value: string, reason: string];
   check(row: Row): void | Promise<void>;
 }
 
@@ -63,8 +63,9 @@ function checkReplays(row: Row, isShrunk: boolean): void {
   const violation = row.violationOf(campaign);
   expect(violation.shrinkExecutions > 0).toBe(isShrunk);
   const printed = printedReplay(campaign, violation).filter((word) => word !== "--shrink");
-  expectReplay(row, printed, violation.traceHash);
-  expectReplay(row, [violation.scenarioFile!], violation.traceHash);
+  const sameRun = `; hash ${violation.traceHash}`;
+  expectReplay(row, printed, sameRun);
+  expectReplay(row, [violation.scenarioFile!], sameRun);
   // `verify` has no seed, and a directed run also depends on the base.
   if (row.isExhaustive || row.isDirected) return;
   const { attempt } = violation;
@@ -73,7 +74,7 @@ function checkReplays(row: Row, isShrunk: boolean): void {
     ...(attempt ? ["--attempt", `${attempt.search}/${attempt.index}`] : []),
   ];
   if (isShrunk) expectReplay(row, [...seed, "--shrink", ...SHRINK_TIME], violation.property.split("/").at(-1)!);
-  else expectReplay(row, seed, violation.traceHash);
+  else expectReplay(row, seed, sameRun);
   // An ordinary screen names no attempt. The run number alone leads to the first violation of any search.
   if (attempt && !isShrunk) expectReplay(row, replayOfSeed(row, violation), "Verdict: VIOLATED");
 }
@@ -161,12 +162,14 @@ function checkVitest(row: Row): void {
   project.write(file, testSourceOf(row));
   const tested = project.vitest(file);
   expectStatus(tested, 1);
-  const { run, explanation } = expected.result.violations[0]!;
+  const { run, property, explanation } = expected.result.violations[0]!;
   expect(outputOf(tested)).toContain("Verdict: VIOLATED");
-  expect(outputOf(tested)).toContain(row.isExhaustive ? explanation : `run ${run}`);
+  expect(outputOf(tested)).toContain(property.split("/").at(-1));
+  expect(outputOf(tested)).toMatch(row.isExhaustive ? explanation : new RegExp(`\\brun ${run}\\b`));
 }
 
-const BASE = ["--base", "HEAD"] as const;
+const BASE = ["--base", "HEAD", "would hide every new one"] as const;
+const SHARD = ["--shard", "1/2", "depend on the results of earlier ones"] as const;
 
 export const CLAUSES: readonly Clause[] = [
   { name: "replays before shrinking", check: (row) => checkReplays(row, false) },
@@ -187,7 +190,7 @@ export const CLAUSES: readonly Clause[] = [
     name: "is the same with two workers",
     check: (row) => expectSameResult(row, row.campaign("--workers", "2").result),
   },
-  { name: "is the same in shards", refusedByVerify: ["--shard", "1/2"], check: checkShards },
+  { name: "is the same in shards", refusedByVerify: SHARD, check: checkShards },
   { name: "is the same on a queue", needsRedis: true, check: checkQueue },
   { name: "is the same with coverage", check: checkCoverage },
   { name: "is the same in vitest", check: checkVitest },
@@ -197,7 +200,8 @@ export const CLAUSES: readonly Clause[] = [
 export async function checkClause({ refusedByVerify, check }: Clause, row: Row): Promise<void> {
   row.project.checkOut(row.bug.edits);
   if (!row.isExhaustive || refusedByVerify === undefined) return check(row);
-  const refused = row.project.seatrial([...row.command(), ...refusedByVerify]);
+  const [option, value, reason] = refusedByVerify;
+  const refused = row.project.seatrial([...row.command(), option, value]);
   expectStatus(refused, 2);
-  expect(refused.stderr).toContain(refusedByVerify[0]);
+  expect(refused.stderr).toMatch(new RegExp(`no ${option}, because .*${reason}`));
 }

@@ -13,7 +13,7 @@ export const WHOLE_TABLE: readonly Cell[] = SUBJECTS.flatMap((subject) =>
   Object.keys(subject.bugs).flatMap((search) => CLAUSES.map((clause) => ({ subject, search, clause }))),
 );
 
-/** Returns one cell for each clause. The cells have different subjects, so a further subject makes CI no longer. */
+/** Returns one cell for each clause. The cells have different subjects, so a further subject does not lengthen CI. */
 export function sampleOfTable(seed: number): readonly Cell[] {
   const draw = <T>(arbitrary: fc.Arbitrary<T>, salt: number) =>
     fc.sample(fc.noBias(arbitrary), { seed, numRuns: salt + 1 })[salt]!;

@@ -10,7 +10,7 @@ import type { Scenario } from "../suite/scenario.ts";
 import { findContradiction } from "../suite/script-errors.ts";
 import type { AnySuite } from "../suite/suite.ts";
 import { isScripted, linesOf, type ScriptedScenario, withLines } from "./shrink-script.ts";
-import { varyScenario } from "./variations.ts";
+import { varySeedAndTimes } from "./variations.ts";
 
 /** The budget of the nearby runs in events, and the limits of their number. Events of programs and clusters cost more. */
 const NEARBY = { events: 100_000, min: 8, max: 16, ofMachinesMax: 200 };
@@ -40,7 +40,7 @@ export function runNearby(
   const key = streamKey(saved.seed, "nearby");
   let draws = 0;
   const draw: Draw = (count) => randomInt(key, number, draws++, 0, count - 1);
-  const varied = varyScenario(suite, saved, number);
+  const varied = varySeedAndTimes(suite, saved, number);
   if (isScripted(varied)) return runScript(suite, varied, draw);
   const reseeded = { ...saved, seed: varied.seed, schedule: varied.schedule };
   const stretched = withUsualChaos(suite, saved, varied);

@@ -21,17 +21,28 @@ export function variationsMax(events: number): number {
 }
 
 /**
- * Returns a variation of a scenario. That of a timed scenario has another seed, and so other latencies and timeouts.
- * Every second one also stretches the times of the faults and operations. A script fixes the order of events whatever
- * the seed is, so all its variations stretch its waits, and every third one keeps the seed. A script's timers fire as
- * early as they can, so its race may be decided by microseconds. Half of its variations therefore wait after each timer.
+ * Returns the variation of a scenario with this number, from 0. A script's timers fire as early as they can, so its race
+ * may be decided by microseconds. Half of its variations therefore also wait after each timer.
+ */
+export function varyScenario(suite: AnySuite, scenario: Scenario, number: number): Scenario {
+  const varied = varySeedAndTimes(suite, scenario, number);
+  const { schedule } = varied;
+  if (schedule.kind !== "script") return varied;
+  const events = delayTimers(schedule.events, streamKey(scenario.seed, "variations"), number);
+  return { ...varied, schedule: { ...schedule, events } };
+}
+
+/**
+ * Returns a variation that has the events of a scenario. That of a timed scenario has another seed, and so other
+ * latencies and timeouts. Every second one also stretches the times of the faults and operations. A script fixes the
+ * order of events whatever the seed is, so all its variations stretch its waits, and every third one keeps the seed.
  *
  * A suite may refuse the stretched times, as a component run does if it gets too short. Such a variation keeps the times
  * of the scenario, so every variation of a valid scenario is valid.
  *
  * @param number the number of the variation, from 0
  */
-export function varyScenario(suite: AnySuite, scenario: Scenario, number: number): Scenario {
+export function varySeedAndTimes(suite: AnySuite, scenario: Scenario, number: number): Scenario {
   const key = streamKey(scenario.seed, "variations");
   const { schedule } = scenario;
   const reseeded: Scenario = {
@@ -60,7 +71,7 @@ function stretchTimes(scenario: Scenario, key: StreamKey, number: number): Scena
       event.kind === "wait"
         ? { ...event, ms: scaleMs(event.ms, drawFactor(max, number % 2 === 0 ? 1 : 2 * i + 3)) }
         : event;
-    return { ...scenario, schedule: { ...schedule, events: delayTimers(schedule.events.map(stretch), key, number) } };
+    return { ...scenario, schedule: { ...schedule, events: schedule.events.map(stretch) } };
   }
   const factor = number % 2 === 0 ? 1 : drawFactor(STRETCH_MAX.timed, 1);
   const stretch = <T extends { readonly atMs: number }>(action: T) => ({
