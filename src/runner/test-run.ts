@@ -101,7 +101,8 @@ export async function runCampaignTest(
   const { planCampaign } = await import("./run.ts");
   const all = { shrink: true, bail: true, runTimeout: RUN_SECONDS_MAX, ...options };
   const { plans, modules, findings, base, workers } = await planCampaign([given], options.seed, all);
-  return withWorkers(workers, modules, findings, (pool) => runPlans(plans, options, { pool, modules, findings, base }));
+  const context = { modules, findings, base, measuresChange: true };
+  return withWorkers(workers, modules, findings, (pool) => runPlans(plans, options, { ...context, pool }));
 }
 
 /** Whether the command line would load the same simulation from a test file. It knows no aliases or mocks of Vitest. */
@@ -158,14 +159,16 @@ async function runPlanned(
   const { suite } = planned;
   const modules = [test.module];
   const findings = loadFindings([suite], test.findings);
-  if (findings.length > 0 && existsSync(test.module)) {
+  // Only a worker can load the suite again, with the fix of a finding or with the code of the base.
+  if ((findings.length > 0 || base !== undefined) && existsSync(test.module)) {
     const result = await withWorkers(1, modules, findings, async (pool) =>
       !hasMocks(test.module) && (await runsAlike(planned, pool))
-        ? runPlans([planned], test, { pool, modules, findings, base })
+        ? runPlans([planned], test, { pool, modules, findings, base, measuresChange: true })
         : null,
     );
     if (result !== null) return result;
-    warn(printable(`${suite.summary}: known findings do not apply, because ${test.module} needs Vitest to define it`));
+    const loss = findings.length > 0 ? "known findings do not apply" : "no run is directed at the change";
+    warn(printable(`${suite.summary}: ${loss}, because ${test.module} needs Vitest to define it`));
   }
   const corpus = planned.corpus.map((entry) => (findings.length > 0 ? withoutExpectedFinding(entry) : entry));
   return runPlans([{ ...planned, corpus }], test, { pool: inThisThread(suite), modules, findings: [], base });
@@ -185,7 +188,7 @@ async function runsAlike({ suite, plan }: SuitePlan, pool: WorkerPool): Promise<
 function runPlans(
   plans: readonly SuitePlan[],
   test: Pick<TestRun, "reports" | "findings">,
-  context: Pick<RunContext, "pool" | "modules" | "findings" | "base">,
+  context: Pick<RunContext, "pool" | "modules" | "findings" | "base" | "measuresChange">,
 ): Promise<CampaignResult> {
   return runSuites(plans, {
     ...context,

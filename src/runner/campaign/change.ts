@@ -50,7 +50,6 @@ const SLOW_VARIATIONS = 0.25;
 
 /** Finds out what has changed. An error only becomes the reason why no step is compared. */
 export async function planChange(base: Base, context: RunContext, suite: AnySuite, plan: CampaignPlan) {
-  if (context.work.threads !== undefined) return incomparable("the workers of a queue do not have the base");
   context.progress.begin(`${suite.name}: finding the change since ${base.label.name}`);
   const planning = findChange(base, context, suite, plan).catch(({ message }: Error) =>
     // The message must be the same on every machine.

@@ -89,7 +89,7 @@ export interface RunContext extends Session {
   readonly coverage?: CoverageMeter | undefined;
   /** The revision before the change. A violation that it has too is pre-existing, and does not fail the campaign. */
   readonly base?: Base | undefined;
-  /** Whether to compare steps with the base, and to direct attempts at the change. Tests only compare violations. */
+  /** Whether to compare steps with the base, and to direct attempts at the change. That needs worker threads. */
   readonly measuresChange?: boolean;
 }
 

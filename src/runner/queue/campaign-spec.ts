@@ -10,6 +10,7 @@ import type { PackedUserCode } from "./own-code.ts";
 
 /** Everything that a worker needs to know about a campaign. */
 export interface CampaignSpec {
+  /** The plan, in which changed files have locations that are valid on all machines. */
   readonly plan: CampaignPlan;
   readonly making: BatchOptions;
   readonly own: PackedUserCode;

@@ -47,7 +47,7 @@ import {
   type QueueConnection,
   toUsageError,
 } from "./connection.ts";
-import { type PackedUserCode, packUserCode, type UserCode } from "./own-code.ts";
+import { type PackedUserCode, packPlan, packUserCode, resolvePlan, type UserCode } from "./own-code.ts";
 import { RemoteBatchRunner } from "./remote-batch-runner.ts";
 import { requirementsOf, type WorkerRequirements } from "./requirements.ts";
 
@@ -117,7 +117,12 @@ export class Coordinator implements CampaignBackend {
     const fingerprint = await this.#fingerprintOf(plan, options);
     // The fingerprint is a part of the campaign's name, so a resumed campaign reuses no batch of another system.
     const system = { own, ...(engines && { engines }), ...(fingerprint && { fingerprint }) };
-    const draft = { plan, making, ...system, ...(coverage && { coverage }) };
+    const draft = {
+      plan: packPlan(plan, this.#options.parcel?.base ?? ""),
+      making,
+      ...system,
+      ...(coverage && { coverage }),
+    };
     if (options.signal.aborted) return { tally: new BatchCollector(), stoppedBy: "interrupt" };
     const campaign = contentHash({ ...draft, needs: this.#needs });
     const spec = await this.#publish(campaign, draft, options, giveUp);
@@ -233,7 +238,8 @@ export class Coordinator implements CampaignBackend {
    * spec.
    */
   async #specOf(campaign: string, draft: Draft, options: CampaignOptions): Promise<CampaignSpec> {
-    const { plan, making } = draft;
+    const { making } = draft;
+    const plan = resolvePlan(draft.plan, this.#options.parcel?.base ?? "");
     const { redis } = this.#connection;
     const key = REDIS_KEYS.order(campaign);
     const known = await redis.get(key);

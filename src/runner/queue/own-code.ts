@@ -1,6 +1,7 @@
 import { realpathSync } from "node:fs";
 import { basename, join, relative, resolve } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
+import type { CampaignPlan } from "../../engine/harness/campaign/campaign.ts";
 import type { RealBinary, RealFields } from "../../engine/harness/edits/variant.ts";
 import { loadedSandbox } from "../../engine/harness/suite/sandbox.ts";
 import { PROJECT_ROOT } from "../loader/project.ts";
@@ -50,10 +51,7 @@ export async function packUserCode({
     results.map((path) => resolve(path)),
     new Map(real.map(({ binary }) => [placeOfBinary(binary), binary.file])),
   );
-  const placed = (file: string) => {
-    const [kind, base] = isSeatrialFile(file) ? [OF_SEATRIAL, PROJECT_ROOT] : [OF_BUNDLE, bundle!.base];
-    return kind + relative(base, file).replaceAll("\\", "/");
-  };
+  const placed = (file: string) => placeOf(file, bundle?.base ?? "");
   const moved = findings.map((finding) => withFiles(finding, (file) => placed(fileURLToPath(file))));
   const own = { modules: files.map(placed), findings: moved, parcel: bundle?.hash ?? null };
   const sent = real.map((one) => withBinaryAt(one, OF_BUNDLE + placeOfBinary(one.binary)));
@@ -68,15 +66,45 @@ export function resolveUserCodePaths(
   { modules, real, findings }: PackedUserCode,
   folder: string,
 ): { readonly suites: readonly string[] } & Pick<UserCode, "real" | "findings"> {
-  const found = (place: string) =>
-    place.startsWith(OF_SEATRIAL)
-      ? join(PROJECT_ROOT, place.slice(OF_SEATRIAL.length))
-      : join(folder, place.slice(OF_BUNDLE.length));
+  const found = (place: string) => pathOf(place, folder);
   return {
     suites: modules.map(found),
     ...(real && { real: real.map((one) => withBinaryAt(one, found(one.binary.file))) }),
     findings: findings.map((finding) => withFiles(finding, (place) => pathToFileURL(found(place)).href)),
   };
+}
+
+/**
+ * Gives the changed files in a plan locations that are valid on all machines.
+ *
+ * @param folder the folder that contains all bundled files
+ */
+export function packPlan(plan: CampaignPlan, folder: string): CampaignPlan {
+  return withChangedFiles(plan, (url) => placeOf(fileURLToPath(url), folder));
+}
+
+/** Undoes {@link packPlan} on a machine that has the bundled files in `folder`. */
+export function resolvePlan(plan: CampaignPlan, folder: string): CampaignPlan {
+  return withChangedFiles(plan, (place) => pathToFileURL(pathOf(place, folder)).href);
+}
+
+function withChangedFiles(plan: CampaignPlan, move: (file: string) => string): CampaignPlan {
+  const { change } = plan;
+  if (change === undefined) return plan;
+  const moved = (sources: Readonly<Record<string, string>>) =>
+    Object.fromEntries(Object.entries(sources).map(([file, source]) => [move(file), source]));
+  return { ...plan, change: { ...change, instrumented: moved(change.instrumented), base: moved(change.base) } };
+}
+
+function placeOf(file: string, folder: string): string {
+  const [kind, base] = isSeatrialFile(file) ? [OF_SEATRIAL, PROJECT_ROOT] : [OF_BUNDLE, folder];
+  return kind + relative(base, file).replaceAll("\\", "/");
+}
+
+function pathOf(place: string, folder: string): string {
+  return place.startsWith(OF_SEATRIAL)
+    ? join(PROJECT_ROOT, place.slice(OF_SEATRIAL.length))
+    : join(folder, place.slice(OF_BUNDLE.length));
 }
 
 /** Each binary has a folder of its own, which stands for the folder of its source on a worker. */

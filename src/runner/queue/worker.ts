@@ -25,7 +25,7 @@ import {
 } from "./campaign-spec.ts";
 import { Channel } from "./channel.ts";
 import { KEY_PREFIX, type QueueConnection, unlessDisconnected } from "./connection.ts";
-import { resolveUserCodePaths, type UserCode } from "./own-code.ts";
+import { resolvePlan, resolveUserCodePaths, type UserCode } from "./own-code.ts";
 import { unmetEngine, unmetRequirement } from "./requirements.ts";
 
 /** How long to wait for another campaign after finding one that this worker cannot join. */
@@ -117,15 +117,16 @@ export class QueueWorker {
     // Announce this worker now, so that the command knows about it while the suite is still loading.
     const presence = this.#announce(campaign, () => busy > 0);
     try {
-      const pool = await whileBusy(() => this.#poolFor(spec));
-      const difference = await whileBusy(() => this.#differenceFrom(spec, pool));
+      const folder = await whileBusy(() => this.#unpack(spec));
+      const pool = await whileBusy(() => this.#poolFor(spec, folder));
+      const difference = await whileBusy(() => this.#differenceFrom(spec, folder, pool));
       if (difference !== null) {
         await pool.close();
         if (!this.#options.signal.aborted)
           this.#refuse(campaign, `${spec.plan.suite}: ${difference}. ${SAME_SYSTEM_ADVICE}`);
         return;
       }
-      const runner = new LocalBatchRunner(pool, spec.plan, spec.making);
+      const runner = new LocalBatchRunner(pool, resolvePlan(spec.plan, folder), spec.making);
       const { index, of } = spec.plan.shard;
       const left = new AbortController();
       setMaxListeners(0, left.signal);
@@ -160,19 +161,27 @@ export class QueueWorker {
   }
 
   /** Says how the first runs on this machine differ from those of the command, or returns null. */
-  async #differenceFrom({ coverage, ...spec }: CampaignSpec, pool: WorkerPool): Promise<string | null> {
+  async #differenceFrom({ coverage, ...spec }: CampaignSpec, folder: string, pool: WorkerPool): Promise<string | null> {
     if (spec.fingerprint === undefined) return null;
     // Code that runs only once in each thread must be left to a batch, which reports its coverage.
-    const own = coverage === undefined ? pool : await this.#poolFor(spec, 1);
+    const own = coverage === undefined ? pool : await this.#poolFor(spec, folder, 1);
     const fingerprint = await takeFingerprint(own, spec.plan, spec.making.runSecondsMax, this.#options.signal);
     if (own !== pool) await own.close();
     return fingerprint === null ? "it was interrupted" : describeDifference(fingerprint, spec.fingerprint);
   }
 
-  /** Returns a pool of threads that have loaded the suite of a campaign. */
-  async #poolFor({ own, plan, coverage, engines = {} }: CampaignSpec, workers = this.#threads): Promise<WorkerPool> {
+  /** Unpacks the user's code. Returns its folder, which is the empty string if the campaign has no such code. */
+  async #unpack({ own }: CampaignSpec): Promise<string> {
     const bytes = own.parcel === null ? null : await this.#connection.redis.getBuffer(REDIS_KEYS.parcel(own.parcel));
-    const folder = bytes === null ? "" : unpackBundle(own.parcel!, bytes);
+    return bytes === null ? "" : unpackBundle(own.parcel!, bytes);
+  }
+
+  /** Returns a pool of threads that have loaded the suite of a campaign. */
+  async #poolFor(
+    { own, plan, coverage, engines = {} }: CampaignSpec,
+    folder: string,
+    workers = this.#threads,
+  ): Promise<WorkerPool> {
     const code = resolveUserCodePaths(own, folder);
     const pool = new WorkerPool({
       workers,
