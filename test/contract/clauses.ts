@@ -17,6 +17,7 @@ export interface Clause {
 }
 
 const outputOf = ({ stdout, stderr }: Finished) => stdout + stderr;
+const nameOf = ({ property }: Violation) => property.split("/").at(-1)!;
 
 function expectStatus(finished: Finished, status: number): void {
   expect(finished.status, outputOf(finished)).toBe(status);
@@ -68,15 +69,12 @@ function checkReplays(row: Row, isShrunk: boolean): void {
   expectReplay(row, [violation.scenarioFile!], sameRun);
   // `verify` has no seed, and a directed run also depends on the base.
   if (row.isExhaustive || row.isDirected) return;
-  const { attempt } = violation;
-  const seed = [
-    ...replayOfSeed(row, violation),
-    ...(attempt ? ["--attempt", `${attempt.search}/${attempt.index}`] : []),
-  ];
-  if (isShrunk) expectReplay(row, [...seed, "--shrink", ...SHRINK_TIME], violation.property.split("/").at(-1)!);
-  else expectReplay(row, seed, sameRun);
-  // An ordinary screen names no attempt. The run number alone leads to the first violation of any search.
-  if (attempt && !isShrunk) expectReplay(row, replayOfSeed(row, violation), "Verdict: VIOLATED");
+  const seed = replayOfSeed(row, violation);
+  const attempt = [...seed, "--attempt", `${row.search}/${violation.attempt?.index ?? 0}`];
+  if (isShrunk) expectReplay(row, [...attempt, "--shrink", ...SHRINK_TIME], nameOf(violation));
+  else expectReplay(row, attempt, sameRun);
+  // An ordinary screen names no attempt. The run number alone leads to the violations of all its searches.
+  if (!isShrunk) expectReplay(row, seed, nameOf(violation));
 }
 
 function checkRegression(row: Row): void {
@@ -99,9 +97,9 @@ function checkNew(row: Row): void {
 }
 
 /** Commits the bug, makes a harmless edit, and expects that no violation is blamed on it. */
-function checkPreexisting(row: Row, harmless: Edit, changesRuns: boolean): void {
+function checkPreexisting(row: Row, harmless: readonly Edit[], changesRuns: boolean): void {
   const before = row.unshrunk;
-  const base = row.project.commitAndEdit([harmless]);
+  const base = row.project.commitAndEdit(harmless);
   const size = changesRuns ? row.findSize() : row.size;
   // A directed search follows the difference from the base, so only its failure file leads to the same violation.
   const failure = row.violationOf(before).scenarioFile!;
@@ -156,16 +154,19 @@ function testSourceOf(row: Row): string {
 function checkVitest(row: Row): void {
   const { project, subject, size } = row;
   const all = ["run", subject.target, "--seed", `${size.seed}`, "--runs", `${size.runs}`, "--bail", "--no-corpus"];
-  const expected = row.isExhaustive ? row.unshrunk : project.campaign([...all, "--no-shrink", "--workers", "1"]);
+  const expected =
+    row.isExhaustive || row.isDirected ? row.unshrunk : project.campaign([...all, "--no-shrink", "--workers", "1"]);
   expectStatus(expected, 1);
   const file = subject.folders === undefined ? "test/subject.test.ts" : "subject.test.ts";
+  project.checkOut([]);
   project.write(file, testSourceOf(row));
-  const tested = project.vitest(file);
+  const base = project.commitAndEdit(row.bug.edits);
+  const tested = project.vitest(file, row.isDirected ? { SEATRIAL_BASE: base } : {});
   expectStatus(tested, 1);
-  const { run, property, explanation } = expected.result.violations[0]!;
+  const first = expected.result.violations[0]!;
   expect(outputOf(tested)).toContain("Verdict: VIOLATED");
-  expect(outputOf(tested)).toContain(property.split("/").at(-1));
-  expect(outputOf(tested)).toMatch(row.isExhaustive ? explanation : new RegExp(`\\brun ${run}\\b`));
+  expect(outputOf(tested)).toContain(nameOf(first));
+  expect(outputOf(tested)).toMatch(row.isExhaustive ? first.explanation : new RegExp(`\\brun ${first.run}\\b`));
 }
 
 const BASE = ["--base", "HEAD", "would hide every new one"] as const;
@@ -179,7 +180,7 @@ export const CLAUSES: readonly Clause[] = [
   {
     name: "is pre-existing after a comment",
     refusedByVerify: BASE,
-    check: (row) => checkPreexisting(row, row.comment, false),
+    check: (row) => checkPreexisting(row, [row.comment], false),
   },
   {
     name: "is pre-existing after a change of timing",

@@ -101,10 +101,10 @@ export class Project {
   }
 
   /** Runs one test file, without the failures of earlier tests. */
-  vitest(file: string): Finished {
+  vitest(file: string, env: NodeJS.ProcessEnv): Finished {
     rmSync(this.#repository.at("reports/failures"), { recursive: true, force: true });
     const args = ["node_modules/vitest/vitest.mjs", "run", file];
-    return runAsUser(this.#repository.top, process.execPath, args, this.#env);
+    return runAsUser(this.#repository.top, process.execPath, args, { ...this.#env, ...env });
   }
 
   /** Starts the worker of a queue in an empty folder. Returns the function that stops it. */

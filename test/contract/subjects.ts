@@ -14,8 +14,8 @@ export interface Subject {
   readonly needsGo?: true;
   /** Set if only the whole table has this subject. */
   readonly isExpensive?: true;
-  /** A harmless edit that changes the time of events. */
-  readonly timing: Edit;
+  /** Harmless edits that change the time of events. */
+  readonly timing: readonly Edit[];
   /** A bug for each search that applies to the subject. */
   readonly bugs: Readonly<Record<string, Bug>>;
 }
@@ -42,11 +42,15 @@ const LATER_ELECTIONS = edit(
   "minUs: config.electionTimeoutUs,",
   "minUs: config.electionTimeoutUs + 137,",
 );
-const LATER_TIMERS = edit(
-  "models/kernel/turn.ts",
-  "name, minUs, maxUs }",
-  "name, minUs: minUs + 137, maxUs: maxUs + 137 }",
-);
+/** A short component run may end before any timer fires, so the informers also start in another order. */
+const OTHER_TIMING = [
+  edit("models/kernel/turn.ts", "name, minUs, maxUs }", "name, minUs: minUs + 137, maxUs: maxUs + 137 }"),
+  edit(
+    "models/machinery/client/api.ts",
+    "at = 0; at < this.state.informers.length; at++) if",
+    "at = this.state.informers.length - 1; at >= 0; at--) if",
+  ),
+];
 
 const VOTES_TWICE = edit("machine.ts", "if (state.votedFor !== null && state.votedFor !== from) return;", "");
 const ELECTS_ANY_LOG = edit("machine.ts", "if (!isUpToDate(state, message)) return;", "");
@@ -55,7 +59,7 @@ const GIVES_UP = edit("operator.ts", "setTimeout(() => add(key), 1000);", "aband
 const OPERATOR = {
   target: "simulation.ts",
   folders: ["examples/operator"],
-  timing: edit("operator.ts", "void work();", "setTimeout(work, 7);"),
+  timing: [edit("operator.ts", "void work();", "setTimeout(work, 7);")],
 } as const;
 
 /** Lets the operator ignore the deployments in a set, which only its bug fills. */
@@ -68,14 +72,14 @@ export const SUBJECTS: readonly Subject[] = [
   {
     name: "raft",
     target: "raft",
-    timing: LATER_ELECTIONS,
+    timing: [LATER_ELECTIONS],
     bugs: { "timed-runs": seeded("B01", 500), rounds: seeded("R03", 1000), "small-worlds": seeded("B02", 2000) },
   },
-  { name: "store", target: "store", timing: LATER_ELECTIONS, bugs: { "timed-runs": seeded("E09", 500) } },
+  { name: "store", target: "store", timing: [LATER_ELECTIONS], bugs: { "timed-runs": seeded("E09", 500) } },
   {
     name: "control-plane",
     target: "control-plane",
-    timing: LATER_TIMERS,
+    timing: OTHER_TIMING,
     bugs: {
       "timed-runs": seeded("B61", 40),
       "component-runs": seeded("A04", 20),
@@ -85,7 +89,7 @@ export const SUBJECTS: readonly Subject[] = [
   {
     name: "scheduler",
     target: "scheduler",
-    timing: LATER_TIMERS,
+    timing: OTHER_TIMING,
     bugs: {
       "timed-runs": seeded("C42", 40),
       "component-runs": seeded("C40", 20),
@@ -95,14 +99,14 @@ export const SUBJECTS: readonly Subject[] = [
   {
     name: "network",
     target: "network",
-    timing: LATER_TIMERS,
+    timing: OTHER_TIMING,
     bugs: { "timed-runs": seeded("B93", 40), "component-runs": seeded("N62", 20) },
   },
   {
     name: "a machine",
     target: "simulation.ts",
     folders: ["examples/raft"],
-    timing: edit("machine.ts", "ELECTION_US = 300_000", "ELECTION_US = 310_000"),
+    timing: [edit("machine.ts", "ELECTION_US = 300_000", "ELECTION_US = 310_000")],
     bugs: {
       "timed-runs": { edits: [ELECTS_ANY_LOG], runs: 200 },
       walks: { edits: [VOTES_TWICE], runs: 99 },
@@ -114,7 +118,13 @@ export const SUBJECTS: readonly Subject[] = [
     name: "machines whose later requests hide a bug",
     target: "outbox.simulation.mjs",
     folders: ["test/screens/testdata"],
-    timing: edit("src/shop.mjs", "RETRY_US = 400_000", "RETRY_US = 410_000"),
+    timing: [
+      edit(
+        "src/consumer.mjs",
+        "receive: {",
+        'start: (turn) => turn.setTimer("idle", 137),\n  timer() {},\n  receive: {',
+      ),
+    ],
     bugs: { "directed-runs": { edits: [edit("src/shop.mjs", "start: flush,", "start() {},")], runs: 9 } },
   },
   {
@@ -130,11 +140,9 @@ export const SUBJECTS: readonly Subject[] = [
       ),
       edit("server.ts", "async function book(", "const held = new Set<string>();\n\nasync function book("),
     ],
-    timing: edit(
-      "server.ts",
-      "const [, kind,",
-      "await new Promise((resolve) => setTimeout(resolve, 1));\n  const [, kind,",
-    ),
+    timing: [
+      edit("server.ts", "const [, kind,", "await new Promise((resolve) => setTimeout(resolve, 1));\n  const [, kind,"),
+    ],
     bugs: { "timed-runs": { edits: [edit("server.ts", "held.add(seat);", "")], runs: 100 } },
   },
   {
@@ -142,14 +150,14 @@ export const SUBJECTS: readonly Subject[] = [
     target: "simulation.ts",
     folders: ["test/contract/testdata/go-register"],
     needsGo: true,
-    timing: edit("main.go", "flushDelay = 5 *", "flushDelay = 6 *"),
+    timing: [edit("main.go", "flushDelay = 5 *", "flushDelay = 6 *")],
     bugs: { "timed-runs": { edits: [edit("main.go", "check(draft.Sync())", "")], runs: 100 } },
   },
   {
     name: "a library",
     target: "simulation.ts",
     folders: ["examples/raft-library", "test/contract/testdata/library"],
-    timing: edit("raft.mjs", "ELECTION_MS = 300", "ELECTION_MS = 310"),
+    timing: [edit("raft.mjs", "ELECTION_MS = 300", "ELECTION_MS = 310")],
     bugs: { "timed-runs": { edits: [edit("raft.mjs", "lead < 0 || ", "")], runs: 100 } },
   },
   {
@@ -171,7 +179,7 @@ export const SUBJECTS: readonly Subject[] = [
     setup: [edit("install.yaml", "verbs: [list]", "verbs: [list, patch]")],
     needsGo: true,
     isExpensive: true,
-    timing: edit("main.go", "2 * time.Second", "1900 * time.Millisecond"),
+    timing: [edit("main.go", "2 * time.Second", "1900 * time.Millisecond")],
     bugs: { "fault-points": { edits: [edit("main.go", 'err == nil || bug == "gives-up"', "true")], runs: 20 } },
   },
 ];
