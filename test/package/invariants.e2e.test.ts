@@ -1,9 +1,10 @@
-/** Shows that the tests of `properties/invariants.test.ts` can fail. A change of a generator may need new seeds there. */
+/** Shows that the tests of `properties/invariants.test.ts` can fail. */
 import { readFileSync, rmSync } from "node:fs";
 import { join, relative } from "node:path";
 import process from "node:process";
-import { fileURLToPath } from "node:url";
-import { expect, test } from "vitest";
+import { fileURLToPath, pathToFileURL } from "node:url";
+import { beforeAll, expect, onTestFinished, test } from "vitest";
+import type { Patch } from "../../src/engine/harness/edits/bugs.ts";
 import { loadBug, patchedBug } from "../../src/runner/bugs/catalogue.ts";
 import { compileForPackage } from "../../src/runner/loader/compile.ts";
 import { patchedSources } from "../../src/runner/loader/patched-suites.ts";
@@ -26,28 +27,56 @@ function test(name, body) {
   };
   const first = failure();
   const [, seed, path] = /seed: (-?\d+), path: "(.*?)"/.exec(first.message);
-  assert = (property) => fc.assert(property, { seed: Number(seed), path, endOnFailure: true });
+  assert = (property, parameters) => fc.assert(property, { ...parameters, seed: Number(seed), path, endOnFailure: true });
   console.log(JSON.stringify([first, failure()]));
 }
 let { assert } = fc;`;
 
-test.each([
-  ["one leader", "B01", /✗ raft\/election-safety/],
-  ["committed write", "B18", /✗ store\/(committed-entries-stay|acknowledged-writes-survive)/],
-  ["converge", "B61", /✗ workloads\/replicasets-converge/],
-  ["converge", "K59", /✗ workloads\/deployments-converge/],
-])("the test of %s fails with %s, and its seed and path repeat that", { timeout: 600_000 }, async (name, id, cause) => {
-  const project = await InstalledProject.create();
+let project: InstalledProject;
+
+beforeAll(async () => {
+  project = await InstalledProject.create();
   // Trying the fixes of known findings would take most of the time.
   rmSync(project.at("node_modules/seatrial/scenarios/findings"), { recursive: true });
-  const { patch } = patchedBug(loadBug(PROJECT_ROOT, join(PROJECT_ROOT, `scenarios/bugs/${id}.yaml`)));
-  for (const [url, source] of patchedSources([patch])) {
-    const path = relative(PROJECT_ROOT, fileURLToPath(url));
-    project.write(`node_modules/seatrial/${path}`, source);
-    project.write(`node_modules/seatrial/dist/${path.replace(/ts$/, "js")}`, await compileForPackage(source));
-  }
   const tests = TESTS.replaceAll("fc.assert", "assert").replace('import { test } from "vitest";', RUNNER);
   project.write("tests.mjs", await compileForPackage(tests));
+});
+
+/** Returns the edits of a seeded bug, or the edit that the README asks its reader to make. */
+function patchOf(id: string): Patch {
+  if (id !== "README") return patchedBug(loadBug(PROJECT_ROOT, join(PROJECT_ROOT, `scenarios/bugs/${id}.yaml`))).patch;
+  const readme = readFileSync(join(PROJECT_ROOT, "README.md"), "utf8");
+  const [, path, find, replace] = /```diff\n# (.*)\n-(.*)\n\+(.*)\n```/.exec(readme)!;
+  const file = pathToFileURL(join(PROJECT_ROOT, path!)).href;
+  return { name: id, edits: [{ file, find: find!, replace: replace! }] };
+}
+
+/** Replaces a file of the installed package until the test ends. */
+function replaceInPackage(path: string, text: string): void {
+  const file = `node_modules/seatrial/${path}`;
+  const original = project.read(file);
+  onTestFinished(() => project.write(file, original));
+  project.write(file, text);
+}
+
+test.each([
+  ["one leader", "B01", /✗ raft\/(election-safety|single-vote)/],
+  ["one leader", "R01", /✗ raft\/(election-safety|single-vote|monotonic-terms)/],
+  ["one leader", "R19", /✗ raft\/(election-safety|elected-by-quorum)/],
+  ["one leader", "R23", /✗ raft\/(election-safety|elected-by-quorum)/],
+  ["Raft's log", "README", /✗ raft\/commit-only-current-term/],
+  ["the store", "B18", /✗ store\/(acknowledged-writes-survive|leader-completeness)/],
+  ["the store", "B15", /✗ store\/(committed-entries-stay|snapshots-are-installed)/],
+  ["the store", "E02", /✗ store\/(acknowledged-writes-survive|durable-acknowledgements)/],
+  ["converge", "B61", /✗ workloads\/replicasets-converge/],
+  ["converge", "K59", /✗ workloads\/deployments-converge/],
+  ["converge", "HN45", /✗ workloads\/deployments-converge/],
+])("the test of %s fails with %s, and its seed and path repeat that", async (name, id, cause) => {
+  for (const [url, source] of patchedSources([patchOf(id)])) {
+    const path = relative(PROJECT_ROOT, fileURLToPath(url));
+    replaceInPackage(path, source);
+    replaceInPackage(`dist/${path.replace(/ts$/, "js")}`, await compileForPackage(source));
+  }
   const { status, stdout, stderr } = project.run(process.execPath, ["tests.mjs", name]);
   expect(status, stderr).toBe(0);
   const [first, again] = JSON.parse(stdout);
