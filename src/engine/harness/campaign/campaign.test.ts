@@ -186,6 +186,19 @@ describe("a campaign", () => {
     }
   });
 
+  test("orders the causes of one run as they were found, whichever batch arrives first", () => {
+    const [found] = whole.violations;
+    const batchOf = (run: number, ...properties: string[]) => ({
+      ...runBatch(suite, PLAN, []),
+      violations: properties.map((property) => ({ ...found!, run, violation: { ...found!.violation, property } })),
+    });
+    const batches = [batchOf(0, "toy/a", "toy/b"), batchOf(1, "toy/b", "toy/a")];
+    for (const order of [batches, batches.toReversed()]) {
+      const causes = tallyOf(order).causes();
+      expect(causes.map(({ first }) => first.violation.property)).toEqual(["toy/a", "toy/b"]);
+    }
+  });
+
   test("separates up to 100 causes of a property, and counts further ones with the first", () => {
     const [found] = whole.violations;
     const violations = Array.from({ length: 103 }, (_, run) => {

@@ -243,6 +243,8 @@ export class BatchCollector {
   readonly sums: RunTotals = emptyTotals();
   /** The first violating run at each place, in run order, by property and then by cause. */
   readonly #firsts = new Map<string, Map<string, readonly FoundViolation[]>>();
+  /** The number of violations that were added before each one. */
+  readonly #arrivals = new WeakMap<FoundViolation, number>();
   readonly #causesOnly: boolean;
   /** The violations found so far, in run order. */
   readonly violations: FoundViolation[] = [];
@@ -287,13 +289,13 @@ export class BatchCollector {
     const cause = causeKeyOf(found.violation);
     const counts = this.#occurrences.get(property) ?? new Map<string, number>();
     this.#occurrences.set(property, counts.set(cause, (counts.get(cause) ?? 0) + 1));
-    this.violationCount++;
+    this.#arrivals.set(found, this.violationCount++);
     const causes = this.#firsts.get(property) ?? new Map<string, readonly FoundViolation[]>();
     const runs = [...(causes.get(cause) ?? []), found].sort(byRun);
     const places = runs.map(({ violation }) => placeOf(violation));
     const firsts = runs.filter((_, i) => places.indexOf(places[i]) === i);
     this.#firsts.set(property, causes.set(cause, firsts.slice(0, PLACES_MAX)));
-    if (causes.size > REPORTED_CAUSES_MAX) causes.delete(inRunOrder(causes).at(-1)![0]);
+    if (causes.size > REPORTED_CAUSES_MAX) causes.delete(this.#inOrder(causes).at(-1)![0]);
   }
 
   #addKnown(id: string, found: KnownRun): void {
@@ -325,27 +327,32 @@ export class BatchCollector {
   causes(): readonly ViolationGroup[] {
     return [...this.#firsts.keys()]
       .flatMap((property) => this.#groupsOf(property))
-      .sort((a, b) => byRun(a.first, b.first));
+      .sort((a, b) => this.#compare(a.first, b.first));
   }
 
   #groupsOf(property: string): readonly ViolationGroup[] {
     const counts = this.#occurrences.get(property)!;
     const kept = this.#firsts.get(property)!;
-    const causes = inRunOrder(kept);
+    const causes = this.#inOrder(kept);
     const unreported = sumBy([...counts], ([cause, count]) => (kept.has(cause) ? 0 : count));
     const ofCauses = causes.map(([cause, [first, ...others]], i) => {
       const ofOtherCauses = i === 0 ? unreported : 0;
       return { first: first!, occurrences: counts.get(cause)! - others.length + ofOtherCauses, ofOtherCauses };
     });
-    const elsewhere = causes.flatMap(([, runs]) => runs.slice(1)).sort(byRun);
+    const elsewhere = causes.flatMap(([, runs]) => runs.slice(1)).sort((a, b) => this.#compare(a, b));
     // A further explanation is more worth shrinking than a further place.
     const groups = [...ofCauses, ...elsewhere.map((first) => ({ first, occurrences: 1 }))];
     return groups.map((group, i) => (i < CAUSES_MAX ? group : { ...group, isAbridged: true }));
   }
-}
 
-function inRunOrder(causes: ReadonlyMap<string, readonly FoundViolation[]>) {
-  return [...causes].sort(([, a], [, b]) => byRun(a[0]!, b[0]!));
+  #inOrder(causes: ReadonlyMap<string, readonly FoundViolation[]>) {
+    return [...causes].sort(([, a], [, b]) => this.#compare(a[0]!, b[0]!));
+  }
+
+  /** Batches arrive in any order, but the violations of one run number arrive in the order of its attempts. */
+  #compare(a: FoundViolation, b: FoundViolation): number {
+    return byRun(a, b) || this.#arrivals.get(a)! - this.#arrivals.get(b)!;
+  }
 }
 
 /** The maximum number of counterexamples of one property that are shrunk, and get a story and a page. */
