@@ -112,6 +112,23 @@ describe.skipIf(!HAS_REDIS)("a queue", () => {
     expect(said).toContain(waiting);
   });
 
+  test("names the file that a refused worker lacks", async () => {
+    project.write({
+      ".gitignore": "*.local",
+      "greeting.local": "hello",
+      "server.cjs": `try { require("node:fs").readFileSync("greeting.local"); } catch {}
+        require("node:http").createServer((_, response) => response.end()).listen(process.env.PORT);`,
+      "simulation.mjs": `import { simulate } from "seatrial";
+        const program = new URL("./server.cjs", import.meta.url);
+        simulate("greeter", { program, nodes: 1, client: (client) => client.get("/"), properties: [] });`,
+    });
+    const url = await startRedis();
+    const worker = on("disk", ["worker", url, "--workers", "1"]);
+    on("disk", campaign("queued", "--queue", url));
+    const { stdout, stderr } = await worker.finished;
+    expect(unwrapped(stdout + stderr)).toMatch(/undecided only on the worker: .* n1 looks for \/app\/greeting.local/);
+  });
+
   test("takes runs only from a worker that has the same system as the command", async () => {
     const url = await startRedis();
     const worker = ["worker", url, "--workers", "1"];

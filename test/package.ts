@@ -139,6 +139,8 @@ function link(target: string, path: string): void {
   symlinkSync(target, path);
 }
 
+const COMMAND_MS_MAX = 20 * 60_000;
+
 /** Runs a program as a user's shell would: without the variables of vitest, of npm scripts and of CI. */
 export function runAsUser(
   cwd: string,
@@ -156,6 +158,9 @@ export function runAsUser(
     env,
     encoding: "utf8",
     maxBuffer: 2 ** 28,
+    // Vitest cannot end a test that waits here, for example for a queue without workers.
+    timeout: COMMAND_MS_MAX,
+    killSignal: "SIGKILL",
   });
   if (error !== undefined) throw error;
   return { status, stdout, stderr };

@@ -160,7 +160,8 @@ class Packages {
     if (this.folders.has(folder)) return;
     this.folders.add(folder);
     const known = JSON.parse(readFileSync(join(folder, "package.json"), "utf8")) as Record<string, object | undefined>;
-    for (const kind of ["dependencies", "optionalDependencies", "peerDependencies"])
+    // Some packages, such as `debug`, name an optional peer only in the last of these fields.
+    for (const kind of ["dependencies", "optionalDependencies", "peerDependencies", "peerDependenciesMeta"])
       for (const needed of Object.keys(known[kind] ?? {})) this.add(needed, folder);
   }
 

@@ -297,7 +297,9 @@ test("a program's copy has the packages that it has loaded, and what stays behin
     ".env": "KEY=secret",
     "../shared.txt": "secret",
     "local/settings.js": "// secret",
-    "node_modules/driver/package.json": "{}",
+    "node_modules/driver/package.json": '{ "peerDependenciesMeta": { "colors": { "optional": true } } }',
+    "node_modules/colors/package.json": "{}",
+    "node_modules/colors/index.js": "module.exports = 'optional';",
     "node_modules/driver/index.js": "module.exports = 'loaded';",
     "node_modules/rare/package.json": "{}",
     "node_modules/rare/index.js": "",
@@ -318,8 +320,9 @@ test("a program's copy has the packages that it has loaded, and what stays behin
   expect(gunzipSync(bytes).includes("secret")).toBe(false);
   const copy = unpackBundle(hash, bytes);
   onTestFinished(() => rmSync(copy, { recursive: true }));
-  expect(["driver", "rare", "./local/settings", "absent"].map((name) => run(copy, "load", name))).toEqual([
+  expect(["driver", "colors", "rare", "./local/settings", "absent"].map((name) => run(copy, "load", name))).toEqual([
     "loaded\n",
+    "optional\n",
     "withheld: rare",
     "withheld: /app/local/settings",
     "",

@@ -9,6 +9,7 @@ import type { AnySuite } from "../../engine/harness/suite/suite.ts";
 import { hashTexts } from "../../engine/simulator/hash.ts";
 import { timeLimit } from "../abort.ts";
 import type { PlanTask } from "./batch.ts";
+import { redactorFor } from "./redaction.ts";
 import type { TaskRunner } from "./tasks.ts";
 
 /** The most runs and events of a fingerprint. Those of programs and clusters cost far more than those of machines. */
@@ -16,7 +17,12 @@ const BUDGETS = { ofMachines: { runs: 100, events: 50_000 }, ofOthers: { runs: 3
 
 /** The hash of a system's first runs, or the reason why none of them has a trace. Only a hash identifies a system. */
 export type Fingerprint =
-  | { readonly kind: "hash"; readonly hash: string }
+  | {
+      readonly kind: "hash";
+      readonly hash: string;
+      /** The reason of the first run that is undecided before the fingerprint ends it. It may explain another hash. */
+      readonly undecided?: string;
+    }
   | { readonly kind: "missing"; readonly cause: string };
 
 export function hashOf(fingerprint: Fingerprint | null): string | undefined {
@@ -37,23 +43,29 @@ export function fingerprintOf(suite: AnySuite, { plan }: PlanTask): Fingerprint 
   // The run numbers of `verify` stand for searches.
   const runs = Math.min(budget.runs, plan.verification === undefined ? plan.runs : budget.runs);
   const summaries: (string | null)[] = [];
+  let undecided: string | undefined;
   for (let run = 0, left = budget.events; run < runs && left > 0; run++) {
-    const { events, text } = summarizeRun(suite, plan, run, left);
+    const { events, text, reason } = summarizeRun(suite, plan, run, left);
     summaries.push(text);
+    undecided ??= reason;
     left -= events;
   }
   if (summaries.length > 0 && summaries.every((text) => text === null))
     return { kind: "missing", cause: "the first runs all end with an error" };
   const properties = suite.properties.map(({ id, kind }) => `${id} ${kind}`);
-  return { kind: "hash", hash: hashTexts([...properties, ...summaries.map((text) => text ?? "error")]) };
+  const hash = hashTexts([...properties, ...summaries.map((text) => text ?? "error")]);
+  return { kind: "hash", hash, ...(undecided !== undefined && { undecided }) };
 }
 
 /** The text is null after an error. It has no message, because one may contain a path of this machine. */
 function summarizeRun(suite: AnySuite, plan: CampaignPlan, run: number, eventsMax: number) {
   try {
-    const { hash, events, verdict, reached } = runScenario(suite, scenarioOf(suite, plan, run), { eventsMax });
+    const scenario = scenarioOf(suite, plan, run);
+    const { hash, events, verdict, reached } = runScenario(suite, scenario, { eventsMax });
     const end = verdict.kind === "violated" ? verdict.violation.property : verdict.kind;
-    return { events, text: [hash, end, ...reached].join(" ") };
+    const isUndecided = verdict.kind === "unknown" && events < eventsMax;
+    const reason = isUndecided ? redactorFor(suite, scenario).text(verdict.reason) : undefined;
+    return { events, text: [hash, end, ...reached].join(" "), reason };
   } catch {
     return { events: 0, text: null };
   }
