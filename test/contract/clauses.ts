@@ -100,12 +100,11 @@ function checkNew(row: Row): void {
 function checkPreexisting(row: Row, harmless: readonly Edit[], changesRuns: boolean): void {
   const before = row.unshrunk;
   const base = row.project.commitAndEdit(harmless);
-  const size = changesRuns ? row.findSize() : row.size;
   // A directed search follows the difference from the base, so only its failure file leads to the same violation.
   const failure = row.violationOf(before).scenarioFile!;
   const command = row.isDirected
     ? ["run", row.subject.target, "--scenario", failure, "--workers", "1"]
-    : row.command(size);
+    : row.command(changesRuns ? row.findSize() : row.size);
   const { result, stdout } = row.project.campaign([...command, "--no-shrink", "--base", base]);
   expect(result.violations, stdout).toEqual([]);
   expect(result.preexisting, stdout).not.toEqual([]);
