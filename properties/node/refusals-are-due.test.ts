@@ -23,18 +23,20 @@ test("violated when there is room beside the running pods", () => {
   expect(refuses(beside("3", { phase: "terminating", cause: "terminal" }))).toBe(SAID);
 });
 
-test("after a restart, only older pods that have not ended count", () => {
-  const listed = (creationTimestamp: string, phase = "Running") => {
+test("after a restart, only running pods, and older pods that have not ended, count", () => {
+  const listed = (creationTimestamp: string, phase = "Running", runtime: Loose = {}) => {
     const run = new KubeletHarness(refusalsAreDue, null);
     const { api } = run.state;
     const other = { uid: "a", pod: podOf("a", { phase, spec: requesting("3"), metadata: { creationTimestamp } }) };
     const pod = podOf("late", { spec: requesting("2"), metadata: { creationTimestamp: "2026-01-01T00:00:05Z" } });
     const late = { uid: "late", namespace: "default", name: "late", pod, ...REFUSED };
     const workers = [other, late].reduce((map, one) => mapSet(map, one.uid, one), emptyOrderedMap<Loose>());
-    return run.step({ api: { informers: [{ spec: { resource: "pods" }, synced: false }] } }).step({ api, workers })
-      .violated;
+    run.step({ api: { informers: [{ spec: { resource: "pods" }, synced: false }] } });
+    return run.step({ api, workers, runtime: { ...run.state.runtime, ...runtime } }).violated;
   };
   expect(listed("2026-01-01T00:00:04Z")).toBeNull();
   expect(listed("2026-01-01T00:00:04Z", "Failed")).toBe(SAID);
   expect(listed("2026-01-01T00:00:06Z")).toBe(SAID);
+  const pods = mapSet(emptyOrderedMap(), "a", { sandboxes: [{ state: "ready" }], containers: [] });
+  expect(listed("2026-01-01T00:00:06Z", "Pending", { pods })).toBeNull();
 });

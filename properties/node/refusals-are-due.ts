@@ -11,7 +11,7 @@ export const refusalsAreDue: ClusterProperty = {
   id: "node/refusals-are-due",
   kind: "always",
   summary:
-    "A kubelet refuses a pod for lack of a resource only if its other pods leave too little; after a restart, only if its older pods do.",
+    "A kubelet refuses a pod for lack of a resource only if its other pods leave too little; after a restart, only if its older and its running pods do.",
   source:
     "kubernetes pkg/kubelet/kubelet_pods.go, filterOutInactivePods; kubelet.go, HandlePodAdditions; kubernetes#105523",
   monitor: (context) =>
@@ -39,10 +39,15 @@ export function mayHold(kubelet: KubeletView, other: PodWorker, arrived: PodWork
   const old = mapGet(before.workers, other.uid);
   if (other.source === "runtime" || old?.phase === "terminated" || old?.isRemoved) return false;
   const isFirstList = before.api.informers.some(({ spec, synced }) => spec.resource === "pods" && !synced);
-  if (isFirstList && createdAt(other) > createdAt(arrived)) return false;
+  // A newer pod that already runs uses its resources, in whatever order a restarted kubelet admits its pods.
+  if (isFirstList && createdAt(other) > createdAt(arrived)) return isRunning(kubelet, other);
   const hasEnded = old === undefined ? isFirstList && isTerminal(other.pod) : old.cause === "terminal";
   if (!hasEnded && other.cause !== "rejected") return true;
-  const { sandboxes, containers } = kubelet.snapshot(other);
+  return isRunning(kubelet, other);
+}
+
+function isRunning(kubelet: KubeletView, worker: PodWorker): boolean {
+  const { sandboxes, containers } = kubelet.snapshot(worker);
   return sandboxes.some(({ state }) => state === "ready") || containers.some(({ state }) => state === "running");
 }
 

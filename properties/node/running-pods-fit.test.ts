@@ -33,7 +33,7 @@ test("violated by running pods that do not fit", () => {
   expect(runs(run, "runtime-1", ...small).violated).toBe("3 pods run on node-1, which only has room for 2");
 });
 
-test("holds while a pod that a restarted kubelet has rejected still runs", () => {
+test("a pod that a restarted kubelet has rejected counts for as long as it runs", () => {
   const run = harness().step("kubelet-1", { workers: mapSet(emptyOrderedMap(), "Pod-a", { cause: "rejected" }) });
-  expect(runs(run, "runtime-1", a!, b!).violated).toBeNull();
+  expect(runs(run, "runtime-1", a!, b!).violated).toMatch("request 1.1 of cpu");
 });

@@ -1,5 +1,3 @@
-import { mapGet } from "../../models/kernel/index.ts";
-import type { KubeletState } from "../../models/kubelet/types.ts";
 import type { Pod, Uid } from "../../models/machinery/kinds/index.ts";
 import { abandonedOf } from "../cluster/abandoned.ts";
 import { callLedgerOf } from "../cluster/calls.ts";
@@ -11,9 +9,9 @@ const RESOURCES = ["cpu", "memory"] as const;
 
 /**
  * Checks that the pods running on a node request no more than it has. More pods may be bound to a node than fit, for
- * example by two schedulers, but the kubelet only runs those that fit. Pods that were removed without the kubelet's
- * consent do not count. Nor do running pods that a restarted kubelet has rejected: it admits pods by age, and the real
- * kubelet does not wait for them to stop either.
+ * example by two schedulers, but the kubelet only runs those that fit: "If the named node does not have the resources
+ * to accommodate the Pod, the Pod will fail" (kubernetes concepts, Assigning Pods to Nodes). Pods that were removed
+ * without the kubelet's consent do not count.
  */
 export const runningPodsFit: ClusterProperty = {
   id: "node/running-pods-fit",
@@ -31,12 +29,10 @@ export const runningPodsFit: ClusterProperty = {
       started({ process }) {
         const kubelet = kubeletOf(kubelets.get(process.host));
         if (kubelet === null) return;
-        const { workers } = kubelets.get(process.host)!.state as KubeletState;
         const pods = new Map<Uid, Pod>();
         for (const { container } of running.on(process)) {
           const pod = calls.ledger.byUid(container.podUid)?.object as Pod | undefined;
-          const isRejected = mapGet(workers, container.podUid)?.cause === "rejected";
-          if (pod !== undefined && !abandoned.has(container.podUid) && !isRejected) pods.set(container.podUid, pod);
+          if (pod !== undefined && !abandoned.has(container.podUid)) pods.set(container.podUid, pod);
         }
         const { allocatable, node } = kubelet;
         for (const resource of RESOURCES) {
