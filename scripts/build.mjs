@@ -61,9 +61,11 @@ for (const path of RELEASED.keys()) {
 
 reduceDeclarations(top);
 
-const importLoader = (/** @type {string} */ name) =>
-  import(new URL(`../dist/src/runner/loader/${name}.js`, import.meta.url).href);
+const importRunner = (/** @type {string} */ name) =>
+  import(new URL(`../dist/src/runner/${name}.js`, import.meta.url).href);
 
 // With these digests, the package notices an edit of a source that it would ignore.
-(await importLoader("edited-sources")).recordSources(top);
-(await importLoader("code-identity")).archiveSources(top);
+(await importRunner("loader/edited-sources")).recordSources(top);
+(await importRunner("loader/code-identity")).archiveSources(top);
+// With this hash, a report can say that a violation does not come from a change of the user.
+(await importRunner("base/provenance")).recordProvenance();

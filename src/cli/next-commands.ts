@@ -23,6 +23,7 @@ export function commandsAfterRun(typed: TypedCommand, campaign: PlannedCampaign,
   );
   return {
     again: commandLine("run", ...typed.without("seed"), ...seed),
+    withFindings: (files) => commandLine("run", ...typed.without("seed"), ...seed, "--findings", ...files),
     // A baseline fits only the settings with which it was recorded.
     full: commandLine("run", ...typed.without(...limits, ...OUTPUTS, "baseline")),
     record: baseline && commandLine("run", ...typed.without("baseline", "json"), "--json", baseline),

@@ -148,7 +148,7 @@ export const workersOption = () =>
 export const findingsOption = () =>
   new Option(
     "--findings <path...>",
-    "your own known findings, beside those in scenarios/findings: files, or directories of files. A violation that a known finding explains does not count as one",
+    "your own known findings, beside those in scenarios/findings: files, or directories of files. A violation that a known finding explains does not count as one. A failure file explains only its own run",
   );
 export const nodesOption = () =>
   new Option(

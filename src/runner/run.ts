@@ -327,7 +327,11 @@ export async function runOnWorkers(
       measuresChange: true,
       coverage: coverage?.createCoverageMeter(pool, modules, (suite) => coordinator?.takeCoverage(suite) ?? []),
     });
-    const result = reports.applyGates({ ...ungated, ...code });
+    const explained =
+      ungated.violations.length === 0 || skipsModels
+        ? ungated
+        : await (await import("./campaign/unchanged.ts")).withCauses(ungated, { plans, modules, real, base });
+    const result = reports.applyGates({ ...explained, ...code });
     reports.writeFiles(result, output);
     isDone = !result.interrupted;
     if (coordinator !== undefined && !isDone && plans[0]!.plan.verification === undefined)

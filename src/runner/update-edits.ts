@@ -66,7 +66,8 @@ function updateFile(file: string, renames: Renames): UpdatedFile {
   const problems: string[] = [];
   let text = original;
   for (const [i, entry] of (Array.isArray(value) ? value : [value]).entries()) {
-    if (entry?.edits === ONLY_REAL) continue;
+    // A failure file that serves as a finding has no edits.
+    if (entry?.edits === ONLY_REAL || entry?.format !== undefined) continue;
     const path = Array.isArray(value) ? [i, "edits"] : ["edits"];
     const all = document.decode(Schema.Array(EditSchema), path);
     for (const edits of groupBy(all, (edit) => edit.file).values()) {

@@ -23,6 +23,7 @@ import {
   SHRINKING_STOPPED,
 } from "./format.ts";
 import { describeOccurrences, nameOfFinding } from "./known-findings.ts";
+import { describeRecording } from "./recording.ts";
 import { summarizeProperties } from "./screen/properties.ts";
 import { describeBoundsOf, describeUntested } from "./screen/scope.ts";
 import { missedSituationsOf } from "./situations.ts";
@@ -83,6 +84,8 @@ export function renderMarkdown(given: CampaignResult, { coverage }: MarkdownOpti
       add(RANK.failure, violationPart(violation, suite));
       add(RANK.story, storyPart(violation, violation === first));
     }
+  const recording = describeRecording(result);
+  add(RANK.failure, recording === null ? [] : [text(recording)]);
   for (const suite of result.suites)
     for (const violation of suite.preexisting ?? []) {
       add(RANK.story, violationPart(violation, suite, true));

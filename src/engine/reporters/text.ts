@@ -15,7 +15,7 @@ import { nextStepOf } from "./screen/next-step.ts";
 import { problemSections } from "./screen/problems.ts";
 import { propertyLines, suiteRows } from "./screen/properties.ts";
 import { describeUntested, faultLines, headingOf, knownLines, stopLines, suiteNotes } from "./screen/scope.ts";
-import { violationSections } from "./screen/violations.ts";
+import { recordingSection, violationSections } from "./screen/violations.ts";
 
 export { type Colors, NO_COLORS };
 
@@ -49,6 +49,7 @@ function sectionsOf(result: CampaignResult, layout: Layout, next: NextStep | nul
   return [
     ...groups.map((group) => summaryLines(group, result, layout).join("\n")),
     ...violationSections(result, layout, next !== null),
+    recordingSection(result, layout),
     layout.options.coverage?.trimEnd() ?? "",
     ...problemSections(result, layout, next),
   ];

@@ -82,15 +82,23 @@ export function findBase(name: string, option: string): Base {
   return { label: { name, commit: null }, revision: null, files, unchangedFiles };
 }
 
+/** Throws an Error if a base is the code under test itself, and so would excuse every bug. See {@link hasChange}. */
+export async function requireChange(base: Base, modules: readonly string[], checkout?: string): Promise<void> {
+  if (await hasChange(base, modules, checkout)) return;
+  throw new Error(
+    `there is no change to compare, because ${base.label.name} already has the code under test. Name an earlier revision, such as HEAD^`,
+  );
+}
+
 /**
- * Throws an Error if a base is the code under test itself, and so would excuse every bug.
+ * Whether there is a change between a base and the code under test.
  *
  * @param modules the user's modules, which this thread must have loaded
  * @param checkout the user's source of the real components
  */
-export async function requireChange(base: Base, modules: readonly string[], checkout?: string): Promise<void> {
+export async function hasChange(base: Base, modules: readonly string[], checkout?: string): Promise<boolean> {
   const before = base.unchangedFiles();
-  if (before === null) return;
+  if (before === null) return true;
   const { files, packages } = await traceSimulations(modules);
   const roots = [...(loadedSandbox()?.shipment([]).roots ?? []), ...(checkout === undefined ? [] : [checkout])];
   const ofGo = roots.flatMap((root) =>
@@ -100,11 +108,8 @@ export async function requireChange(base: Base, modules: readonly string[], chec
     const counterpart = before.counterpartOf(file);
     return counterpart !== null && hashFile(counterpart) !== hashFile(file);
   };
-  if ([...files, ...packages, ...ofGo].some(isChanged)) return;
-  if (before.seatrial !== PROJECT_ROOT && hashSeatrial(before.seatrial) !== ownSourcesHash()) return;
-  throw new Error(
-    `there is no change to compare, because ${base.label.name} already has the code under test. Name an earlier revision, such as HEAD^`,
-  );
+  if ([...files, ...packages, ...ofGo].some(isChanged)) return true;
+  return before.seatrial !== PROJECT_ROOT && hashSeatrial(before.seatrial) !== ownSourcesHash();
 }
 
 function filesOfRevision(revision: Revision, current: string): BaseFiles {

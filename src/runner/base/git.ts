@@ -90,6 +90,12 @@ export function headOf(folder: string): string | null {
   return gitOrNull(folder, ["rev-parse", "--verify", "HEAD"]);
 }
 
+/** Returns the commit of the remote's default branch at the time of `git clone`, or null if Git does not remember it. */
+export function clonedCommitOf(folder: string): string | null {
+  const entry = ["--walk-reflogs", "--grep-reflog=^clone: ", "--max-count=1", "refs/remotes/origin/HEAD", "--"];
+  return gitOrNull(folder, ["rev-list", ...entry]) || null;
+}
+
 /** Whether a revision has everything that is committed in its working tree: it has the files of HEAD, or descends from it. */
 export function containsHead({ top, commit }: Revision): boolean {
   const treeOf = (name: string) => gitOrNull(top, ["rev-parse", "--verify", `${name}^{tree}`]);

@@ -1,5 +1,6 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
+import { isObject } from "../../../models/kernel/index.ts";
 import { type Finding, FindingSchema, ONLY_REAL } from "../../engine/harness/edits/known-findings.ts";
 import { type RealComponents, unfitPropertiesOf } from "../../engine/harness/edits/variant.ts";
 import type { KnownFindingRow } from "../../engine/harness/results/result.ts";
@@ -14,6 +15,7 @@ import { libraryRoots, PROJECT_ROOT } from "../loader/project.ts";
 import { UsageError } from "../loader/usage-error.ts";
 import type { PatchedFinding } from "../tasks/attribution.ts";
 import { patchOf } from "./catalogue.ts";
+import { recordedFailureIn } from "./recorded-failures.ts";
 
 export interface KnownFinding extends PatchedFinding {
   readonly finding: Finding;
@@ -26,7 +28,7 @@ const YAML_OR_JSON = /\.(ya?ml|json)$/;
  * The known findings of some suites, in the order of their ids: those in scenarios/findings, and the user's own. A
  * finding of the user replaces one of seatrial with the same id.
  *
- * @param paths files with one finding or a list of them, or directories of such files
+ * @param paths files with one finding or a list of them, failure files, or directories of such files
  * @throws UsageError that names file, line and field when a file is invalid, or an edit in `paths` does not apply
  */
 export function loadFindings(suites: readonly AnySuite[], paths: readonly string[] = []): readonly KnownFinding[] {
@@ -63,6 +65,7 @@ function mentionsAny(file: string, suites: readonly AnySuite[]): boolean {
  */
 function findingsIn(file: string, suites: readonly AnySuite[], isNamed: boolean): readonly KnownFinding[] {
   const document = readDocument(displayPath(file));
+  if (isObject(document.value) && "format" in document.value) return recordedFailureIn(document, suites, isNamed);
   const paths = Array.isArray(document.value) ? document.value.map((_, i) => [i]) : [[]];
   return paths.flatMap((under) => findingIn(document, under, suites, isNamed));
 }

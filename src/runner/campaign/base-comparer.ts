@@ -25,8 +25,8 @@ import { BaseProcess } from "../base/base-process.ts";
 import { outcomeOf, referenceSystemOf } from "../base/probes.ts";
 import { PROTOCOL } from "../base/protocol.ts";
 import { BUILT_IN_NAMES } from "../loader/built-in.ts";
+import { scenarioDigest, withoutDefaults } from "../loader/compact.ts";
 import { secondsSince } from "../progress.ts";
-import { scenarioDigest, withoutDefaults } from "../replay/compact.ts";
 import type { RunContext } from "./suite-run.ts";
 
 /** The shortest time limit for an answer of the base, which includes loading and the fixes of known findings. */

@@ -4,13 +4,13 @@ import { pathToFileURL } from "node:url";
 import type { AnySuite } from "../../engine/harness/suite/suite.ts";
 import { moduleOf, PROJECT_ROOT } from "./project.ts";
 
-/** The source file and the exported name of each built-in suite, in the order in which the suites run. */
-const BUILT_IN: ReadonlyMap<string, readonly [source: string, exported: string]> = new Map([
-  ["raft", ["src/raft-suites/raft/suite.ts", "raftSuite"]],
-  ["store", ["src/raft-suites/store/suite.ts", "storeSuite"]],
-  ["control-plane", ["src/kubernetes/suites/control-plane/suite.ts", "controlPlaneSuite"]],
-  ["scheduler", ["src/kubernetes/suites/scheduler/suite.ts", "schedulerSuite"]],
-  ["network", ["src/kubernetes/suites/network/suite.ts", "networkSuite"]],
+/** The source file, the exported name and the modelled software of each built-in suite, in the order in which they run. */
+const BUILT_IN: ReadonlyMap<string, readonly [source: string, exported: string, software: string]> = new Map([
+  ["raft", ["src/raft-suites/raft/suite.ts", "raftSuite", "Raft"]],
+  ["store", ["src/raft-suites/store/suite.ts", "storeSuite", "etcd"]],
+  ["control-plane", ["src/kubernetes/suites/control-plane/suite.ts", "controlPlaneSuite", "Kubernetes"]],
+  ["scheduler", ["src/kubernetes/suites/scheduler/suite.ts", "schedulerSuite", "Kubernetes"]],
+  ["network", ["src/kubernetes/suites/network/suite.ts", "networkSuite", "Kubernetes"]],
 ]);
 
 /**
@@ -33,6 +33,11 @@ export const DEFAULT_TABS: readonly string[] = ["src/raft-suites/page/tab.tsx"];
 export const SUITE_DEFAULTS = "src/api/define-suite.ts";
 
 export const BUILT_IN_NAMES: readonly string[] = [...BUILT_IN.keys()];
+
+/** Returns the software or protocol that a built-in suite models, or null for another suite. */
+export function softwareOf(name: string): string | null {
+  return BUILT_IN.get(name)?.[2] ?? null;
+}
 
 /** Returns the absolute path of a built-in suite's source and the name of its export, or null for another suite. */
 export function locateBuiltIn(name: string): { readonly file: string; readonly exported: string } | null {

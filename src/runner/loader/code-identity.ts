@@ -69,6 +69,11 @@ export function hashSeatrial(root: string): string {
   return createHash("sha256").update(ofSrc).update(hashFiles(root, others)).digest("hex").slice(0, 12);
 }
 
+/** Hashes the compiled code of the package in `root`. */
+export function hashCompiled(root: string): string {
+  return hashFiles(root, sourcesIn(root, "dist"));
+}
+
 /** A text edit must change a file that its suite uses, and no suite uses these folders. */
 const OUTSIDE_SUITES = /^src\/(cli|init|runner|kubernetes\/(check|play|schedule))\//;
 

@@ -8,9 +8,9 @@ import { hasUnknownSecrets, holdsSecrets, scenarioRedactor } from "../../engine/
 import type { AnySuite } from "../../engine/harness/suite/suite.ts";
 import { commandName } from "../command-name.ts";
 import { type FoundRun, projectPath, shellQuote, suitesOptions } from "../failure-files.ts";
+import { scenarioDigest, withoutDefaults } from "../loader/compact.ts";
 import { type CorpusEntry, isInSearchCorpus, isNamedScenario, scenarioOfEntry } from "../loader/corpus.ts";
 import type { FinishedViolation } from "../tasks/tasks.ts";
-import { scenarioDigest, withoutDefaults } from "./compact.ts";
 import { editBetween } from "./edits.ts";
 import { encodeInline } from "./inline.ts";
 

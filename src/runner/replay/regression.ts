@@ -8,9 +8,9 @@ import { printable, truncate } from "../../engine/narration/text.ts";
 import { wrapText } from "../../engine/reporters/format.ts";
 import { displayPath } from "../../os/files.ts";
 import { propertySlug } from "../failure-files.ts";
+import { scenarioDigest, withoutDefaults } from "../loader/compact.ts";
 import { REPLAYED_TITLE, SCENARIO_FILE } from "../loader/corpus.ts";
 import { rootForSaving } from "../loader/regressions.ts";
-import { scenarioDigest, withoutDefaults } from "./compact.ts";
 
 export interface Regression {
   readonly suite: AnySuite;

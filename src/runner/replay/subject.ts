@@ -3,6 +3,7 @@
 import { RUNS_UNBOUNDED, scenarioOf } from "../../engine/harness/campaign/campaign.ts";
 import type { AttemptAddress } from "../../engine/harness/campaign/search-rows.ts";
 import type { AnySuite } from "../../engine/harness/suite/suite.ts";
+import { scenarioDigest } from "../loader/compact.ts";
 import { readScenarioDocument, SourceDocument } from "../loader/document.ts";
 import { loadVariant } from "../loader/patched-suites.ts";
 import { defaultRealSuitesOf, type RealOptions, realComponentsFor } from "../loader/real-components.ts";
@@ -14,7 +15,6 @@ import { outsidePromiseJobs } from "../outside-promises.ts";
 import { type PlanOptions, scenarioSettings } from "../plan.ts";
 import type { CampaignRun } from "./attempts.ts";
 import type { ReplayCheck } from "./command.ts";
-import { scenarioDigest } from "./compact.ts";
 import { CHANGED_HINT, withEdits } from "./edits.ts";
 import { decodeInline } from "./inline.ts";
 import type { ReplaySource } from "./report.ts";

@@ -19,6 +19,7 @@ import type { Counterexample, SmallWorld } from "../../engine/harness/suite/smal
 import type { AnySuite } from "../../engine/harness/suite/suite.ts";
 import type { Attribution, Attributor } from "../../engine/searches/attributor.ts";
 import type { Job } from "../../engine/searches/strategy.ts";
+import { scenarioDigest } from "../loader/compact.ts";
 import type { Edition, PatchedSuites } from "../loader/patched-suites.ts";
 import { withOnlyProperties } from "../loader/suites.ts";
 import { outsidePromiseJobs } from "../outside-promises.ts";
@@ -35,6 +36,8 @@ export interface PatchedFinding extends Pick<Finding, "id" | "properties"> {
   readonly patch: Patch;
   /** The reason why the fix does not apply to the present models, if it does not. The patch is then empty. */
   readonly stale?: string;
+  /** For a failure file, whose patch is empty: the only violations that it explains, with the digests of their scenarios. */
+  readonly recorded?: readonly { readonly digest: string; readonly explanation: string }[];
 }
 
 /** A seeded bug in the form that workers need. */
@@ -62,12 +65,15 @@ export class ViolationAttributor implements Attributor {
   readonly #patched: SuiteLoader;
   readonly #suite: string;
   readonly #findings: readonly PatchedFinding[];
+  readonly #failures: readonly PatchedFinding[];
   readonly #bug: PatchedBug | null;
 
   constructor(patched: SuiteLoader, suite: string, findings: readonly PatchedFinding[], bug: PatchedBug | null) {
     this.#patched = patched;
     this.#suite = suite;
-    this.#findings = findings.filter(({ suites }) => suites.includes(suite));
+    const own = findings.filter(({ suites }) => suites.includes(suite));
+    this.#findings = own.filter(({ recorded }) => recorded === undefined);
+    this.#failures = own.filter(({ recorded }) => recorded !== undefined);
     this.#bug = bug;
   }
 
@@ -151,6 +157,8 @@ export class ViolationAttributor implements Attributor {
       const isOfBug = isFixed(await this.#run(await this.#with([]), scenario), isLiveness, violation);
       return isOfBug ? { kind: "new" } : { kind: "withoutBug" };
     }
+    const recordedAs = await this.#failureThatRecords(scenario, violation);
+    if (recordedAs !== null) return { kind: "known", findings: [recordedAs] };
     // If the scenario exists to show one finding, that one is tried first.
     const isExpected = ({ id }: PatchedFinding) => id === scenario.expect?.finding;
     const suspects = (await this.#possibleIn(scenario)).sort((a, b) => Number(isExpected(b)) - Number(isExpected(a)));
@@ -291,6 +299,20 @@ export class ViolationAttributor implements Attributor {
         .filter((one) => one !== null)
         .filter(({ ids, suite }) => ids.some((id) => canShowFinding(suite, id, scenario)))
         .some(({ suite }) => isFixed(run(suite, scenario), isLiveness, violation));
+  }
+
+  /** Returns the id of the failure file that has this very scenario and violation, or null. */
+  async #failureThatRecords(scenario: Scenario, { property, explanation }: Violation): Promise<string | null> {
+    const candidates = candidateFindings(this.#failures, property);
+    if (candidates.length === 0) return null;
+    const suite = await this.original();
+    const digest = scenarioDigest(suite, scenario);
+    // Either explanation may be redacted already.
+    const redactor = redactorFor(suite, scenario);
+    const found = candidates.find(({ recorded = [] }) =>
+      recorded.some((one) => one.digest === digest && redactor.text(one.explanation) === redactor.text(explanation)),
+    );
+    return found?.id ?? null;
   }
 
   async #possibleIn(scenario: Scenario): Promise<PatchedFinding[]> {

@@ -1,7 +1,7 @@
 import * as Schema from "effect/Schema";
 import { described, optional } from "../../simulator/schema.ts";
 import type { ExemptObject, RunResult, Violation } from "../run/run.ts";
-import { EditSchema } from "./bugs.ts";
+import { type Edit, EditSchema } from "./bugs.ts";
 
 /** Stands for the edits of a finding that only runs with `--real` can show. */
 export const ONLY_REAL = "only-real";
@@ -53,7 +53,10 @@ export const FindingSchema = Schema.Struct({
   ),
 });
 
-export type Finding = typeof FindingSchema.Type;
+/** A failure file that serves as a finding has no edits. */
+export type Finding = Omit<typeof FindingSchema.Type, "edits"> & {
+  readonly edits: readonly Edit[] | typeof ONLY_REAL;
+};
 
 export type CandidateFinding = Pick<Finding, "id" | "properties">;
 

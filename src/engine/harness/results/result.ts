@@ -66,6 +66,10 @@ export const ViolationSchema = Schema.Struct({
     "The runs that are counted here, but have another explanation or place. The run itself may be listed as it was before shrinking.",
   ),
   comparison: optional(Schema.String, "With `--base`: why the violation counts as new or as pre-existing."),
+  cause: optional(
+    Schema.String,
+    "Set if no code or input of the user can be the cause: where it is, and the evidence.",
+  ),
 });
 
 /** A known finding that runs have shown. Such runs do not count as violations. */

@@ -49,8 +49,9 @@ export function withOtherRuns(row: ViolationRow, runs: readonly OtherRun[]): Vio
 
 /** Returns the sentences that reports show below the explanation of a row. */
 export function sentencesOf(row: ViolationRow): readonly string[] {
-  const { injectedFaults, notes = [], ofOtherCauses, otherRuns = [] } = row;
+  const { cause, injectedFaults, notes = [], ofOtherCauses, otherRuns = [] } = row;
   return [
+    ...(cause === undefined ? [] : [cause]),
     ...(injectedFaults === undefined ? [] : [`Injected: ${injectedFaults}`]),
     ...notes,
     ...(ofOtherCauses === undefined

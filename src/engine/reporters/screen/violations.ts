@@ -7,6 +7,7 @@ import { propertyNameIn, withoutName, withPropertyNames } from "../../narration/
 import { citedSourceOf } from "../../narration/sources.ts";
 import { printable, truncate } from "../../narration/text.ts";
 import { describeShrinking, describeViolated, formatSeconds, SHRINKING_STOPPED } from "../format.ts";
+import { describeRecording, filesToRecord } from "../recording.ts";
 import { type Layout, type NextStep, stepLine } from "./layout.ts";
 import { NAME_LENGTH_MAX } from "./properties.ts";
 
@@ -67,6 +68,15 @@ export function violationSections(result: CampaignResult, layout: Layout, hasNex
     ];
     return [lines.join("\n")];
   });
+}
+
+/** Returns the section that says how a job can go on despite violations that the user has not caused. */
+export function recordingSection(result: CampaignResult, layout: Layout): string {
+  const advice = describeRecording(result);
+  if (advice === null) return "";
+  const command = layout.options.commands?.withFindings?.(filesToRecord(result));
+  const step = command === undefined ? [] : [stepLine({ label: "Try it", command }, "    ")];
+  return [layout.paragraph(advice), ...step].join("\n");
 }
 
 function heading({ violation, suite, isPreexisting }: Found, namesSuite: boolean, { paint, verbose }: Layout): string {
