@@ -126,7 +126,37 @@ describe.skipIf(!HAS_REDIS)("a queue", () => {
     const worker = on("disk", ["worker", url, "--workers", "1"]);
     on("disk", campaign("queued", "--queue", url));
     const { stdout, stderr } = await worker.finished;
-    expect(unwrapped(stdout + stderr)).toMatch(/undecided only on the worker: .* n1 looks for \/app\/greeting.local/);
+    expect(unwrapped(stdout + stderr)).toMatch(/undecided on the worker: .* n1 looks for \/app\/greeting.local/);
+  });
+
+  test("gets neither a removed file that nothing imports, nor a base whose import it may lack", async () => {
+    const machine = readFileSync(project.at("machine.mjs"), "utf8");
+    const library = { "node_modules/old/package.json": "{}", "node_modules/old/index.js": "module.exports = 1;" };
+    project.write({ ...library, ".gitignore": "node_modules\nreports", "key.json": '"a secret"' });
+    const withoutImport = project.commit();
+    const withImport = project.commit({ "machine.mjs": `import old from "old";\n${machine}` });
+    project.git("rm", "--quiet", "key.json");
+    project.write({ "machine.mjs": machine.replace("turn.send(", "turn.peers && turn.send(") });
+    const url = await startRedis();
+    const redis = new Redis(url);
+    onTestFinished(() => redis.disconnect());
+    let sent = "";
+    const monitor = await redis.monitor();
+    onTestFinished(() => monitor.disconnect());
+    monitor.on("monitor", (_, words) => {
+      sent += words.join(" ");
+    });
+    on("disk", ["worker", url, "--workers", "1"]);
+    vi.stubEnv("XDG_CACHE_HOME", project.at("reports/cache"));
+    const changeSince = async (base: string) => {
+      const { status, stderr } = await inProcess(campaign("queued", "--queue", url, "--base", base), project.top);
+      expect(status, stderr).toBe(0);
+      return resultOf("queued").suites[0]!.change!;
+    };
+    expect(await changeSince(withoutImport)).toMatchObject({ reachingRuns: 20, obstacles: {} });
+    expect(sent).toContain("parcel:machine.mjs");
+    expect(sent).not.toContain("a secret");
+    expect(Object.keys((await changeSince(withImport)).obstacles)).toEqual([expect.stringMatching(/may lack .*old/)]);
   });
 
   test("takes runs only from a worker that has the same system as the command", async () => {

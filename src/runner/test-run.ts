@@ -159,16 +159,17 @@ async function runPlanned(
   const { suite } = planned;
   const modules = [test.module];
   const findings = loadFindings([suite], test.findings);
-  // Only a worker can load the suite again, with the fix of a finding or with the code of the base.
-  if ((findings.length > 0 || base !== undefined) && existsSync(test.module)) {
+  // Only a worker can load the base's machines, but it may not have the code that the test's hooks and spies set up.
+  if (base !== undefined && suite.walks !== undefined)
+    warn(printable(`${suite.summary}: a test directs no runs at the change, unlike seatrial run --base`));
+  if (findings.length > 0 && existsSync(test.module)) {
     const result = await withWorkers(1, modules, findings, async (pool) =>
       !hasMocks(test.module) && (await runsAlike(planned, pool))
-        ? runPlans([planned], test, { pool, modules, findings, base, measuresChange: true })
+        ? runPlans([planned], test, { pool, modules, findings, base })
         : null,
     );
     if (result !== null) return result;
-    const loss = findings.length > 0 ? "known findings do not apply" : "no run is directed at the change";
-    warn(printable(`${suite.summary}: ${loss}, because ${test.module} needs Vitest to define it`));
+    warn(printable(`${suite.summary}: known findings do not apply, because ${test.module} needs Vitest to define it`));
   }
   const corpus = planned.corpus.map((entry) => (findings.length > 0 ? withoutExpectedFinding(entry) : entry));
   return runPlans([{ ...planned, corpus }], test, { pool: inThisThread(suite), modules, findings: [], base });

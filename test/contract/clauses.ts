@@ -161,6 +161,10 @@ function checkVitest(row: Row): void {
   project.write(file, testSourceOf(row));
   const base = project.commitAndEdit(row.bug.edits);
   const tested = project.vitest(file, row.isDirected ? { SEATRIAL_BASE: base } : {});
+  if (row.isDirected && subject.folders !== undefined) {
+    expect(outputOf(tested)).toContain("a test directs no runs at the change");
+    return;
+  }
   expectStatus(tested, 1);
   const first = expected.result.violations[0]!;
   expect(outputOf(tested)).toContain("Verdict: VIOLATED");

@@ -11,6 +11,9 @@ type SmallestStep = NonNullable<ChangeResult["smallest"]>;
 /** The most functions, reasons and differences that a summary lists, and the longest text of a value in it. */
 const SUMMARY = { functions: 4, obstacles: 2, differences: 2, valueLength: 100 };
 
+/** Only generated runs are watched, so a campaign without them knows nothing of a function. */
+const WITHOUT_RUNS = "not compared, because no run was generated";
+
 /** Says in one sentence what the runs have shown about the change. */
 export function describeChange(change: ChangeResult): string {
   const { runs, reachingRuns, differingRuns, functions, values, obstacles } = change;
@@ -35,7 +38,7 @@ export function describeChange(change: ChangeResult): string {
 export function briefChangeLines(change: ChangeResult, base: string): readonly string[] {
   const { functions, values, differingRuns } = change;
   if (functions.length + values.length === 0) return [describeChange(change), ...notesOnChange(change, false)];
-  const effectOf = change.runs === 0 ? () => "was not compared, because no run was generated" : describeEffect;
+  const effectOf = change.runs === 0 ? () => `was ${WITHOUT_RUNS}` : describeEffect;
   const lines = orderedFunctions(change).map((one) => `${describePlace(one)} ${effectOf(one)}.`);
   const isHindered = Object.keys(change.obstacles).length > 0;
   const unnoticed = `No ${isHindered ? "compared " : ""}step differs from the base.`;
@@ -55,7 +58,11 @@ function describeEffect({ reached, compared, differed, outside }: ChangedFunctio
 }
 
 /** Says how a function has behaved, as in `reached in 12 runs, never differed`. */
-export function describeBehaviour({ reached, compared, differed, outside }: ChangedFunction): string {
+export function describeBehaviour(
+  { reached, compared, differed, outside }: ChangedFunction,
+  change: ChangeResult,
+): string {
+  if (change.runs === 0) return WITHOUT_RUNS;
   if (reached === 0) return outside > 0 ? "never reached in a step, only outside the machines" : "never reached";
   const runs = `reached in ${pluralize(reached, "run")}`;
   if (compared === 0) return `${runs}, not compared`;
@@ -108,7 +115,7 @@ export function notesOnChange(change: ChangeResult, isWhole: boolean): readonly 
 
 /** Returns a line for each changed function, and the notes. */
 export function summarizeChange(change: ChangeResult, isWhole: boolean): readonly string[] {
-  const functions = orderedFunctions(change).map((one) => `${describePlace(one)}: ${describeBehaviour(one)}`);
+  const functions = orderedFunctions(change).map((one) => `${describePlace(one)}: ${describeBehaviour(one, change)}`);
   return [
     ...(isWhole ? functions : abridge(functions, SUMMARY.functions, "function")),
     ...notesOnChange(change, isWhole),

@@ -24,6 +24,8 @@ export interface ChangedCode {
   readonly instrumented: Readonly<Record<string, string>>;
   /** The base's sources by their URLs. Their loops are limited, because they get states that the base never had. */
   readonly base: Readonly<Record<string, string>>;
+  /** The modules that a file imports only at the base. */
+  readonly removedImports: readonly { readonly file: string; readonly specifier: string }[];
 }
 
 interface ParsedFile extends ChangedFile {
@@ -63,7 +65,12 @@ export function findChangedCode(files: readonly ChangedFile[], marksFiles: boole
     const loaded = `\n;${RECORDER}.files.add(${JSON.stringify(url)});\n`;
     if (after !== null && !isData) instrumented[url] = applyInsertions(after, insertions).code + loaded;
   }
-  return { functions, values, instrumented, base };
+  return { functions, values, instrumented, base, removedImports: versions.flatMap(removedImportsOf) };
+}
+
+function removedImportsOf({ file, old, present }: ParsedFile): ChangedCode["removedImports"] {
+  const kept = new Set(present.values.map(({ from }) => from));
+  return old.values.flatMap(({ from }) => (from === undefined || kept.has(from) ? [] : { file, specifier: from }));
 }
 
 /** Returns a test of a unit, which gets the base's units of its file. In doubt, a unit has changed. */

@@ -21,6 +21,8 @@ export interface ValueUnit extends CodeUnit {
   readonly isDeclaration: boolean;
   /** For an imported name: its name in the other module. */
   readonly imported?: string;
+  /** For an imported name: the specifier of the other module. */
+  readonly from?: string;
 }
 
 export interface CodeUnits {
@@ -94,6 +96,7 @@ function valuesOf(statement: SyntaxNode, outlineOf: (node: SyntaxNode) => string
         outline: `${outlineOf(one)} from ${node.source!.value}`,
         isDeclaration: true,
         imported: one.imported?.name ?? one.local.name!,
+        from: String(node.source!.value),
       }));
   return (node.type === "VariableDeclaration" ? node.declarations : [node]).map((one) => {
     const name = nameOf(one);

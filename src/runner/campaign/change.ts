@@ -64,7 +64,7 @@ function incomparable(reason: string): PlannedChange {
 
 async function findChange(
   base: Base,
-  { pool, modules, runSecondsMax }: RunContext,
+  { pool, modules, runSecondsMax, work }: RunContext,
   suite: AnySuite,
   plan: CampaignPlan,
 ): Promise<PlannedChange> {
@@ -81,6 +81,10 @@ async function findChange(
   if (survey.kind === "incomparable") return incomparable(survey.reason);
 
   const isUsed = ({ file }: { readonly file: string }) => survey.used.includes(urlOf(file));
+  // The workers of a queue get only the packages that the present code loads.
+  const removed = work.threads === undefined ? undefined : code.removedImports.find(isUsed);
+  if (removed !== undefined)
+    return incomparable(`the workers of a queue may lack ${quote(removed.specifier)}, which only the base imports`);
   // Node loads a CommonJS module only once, so it has no second version.
   const isFixed = ({ file }: { readonly file: string }) =>
     urlOf(file) in code.instrumented && !survey.instrumented.includes(urlOf(file));
@@ -90,8 +94,12 @@ async function findChange(
   const values = code.values.filter(isListed);
   const comparesAll = values.length > 0 || survey.isCalledAtLoad;
   const folders = [...functions, ...values].map(({ file }) => basename(dirname(projectPath(file))));
+  // A plan may be sent to a queue, and a removed file that no module imports may have a secret.
+  const usedOf = (all: ChangePlan["base"]) =>
+    Object.fromEntries(Object.entries(all).filter(([url]) => survey.used.includes(url)));
+  const used = { instrumented: usedOf(draft.instrumented), base: usedOf(draft.base) };
   return {
-    ...(folders.length > 0 && { plan: { ...draft, comparesAll, folders, variations: variationsOf(survey) } }),
+    ...(folders.length > 0 && { plan: { ...draft, ...used, comparesAll, folders, variations: variationsOf(survey) } }),
     isWholeBase: isComplete && fixed.length === 0,
     functions,
     values,

@@ -258,7 +258,7 @@ function describeDifference(ofWorker: Fingerprint, ofCommand: Fingerprint): stri
   if (ofWorker.kind === "missing") return `${ofWorker.cause} on the worker, but not in the command`;
   if (ofCommand.kind === "missing") return `${ofCommand.cause} in the command, but not on the worker`;
   if (ofWorker.undecided !== undefined && ofWorker.undecided !== ofCommand.undecided)
-    return `one of its first runs is undecided only on the worker: ${ofWorker.undecided}`;
+    return `one of its first runs is undecided on the worker: ${ofWorker.undecided}`;
   return "its first runs differ from those of the command";
 }
 

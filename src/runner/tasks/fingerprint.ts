@@ -20,7 +20,7 @@ export type Fingerprint =
   | {
       readonly kind: "hash";
       readonly hash: string;
-      /** The reason of the first run that is undecided before the fingerprint ends it. It may explain another hash. */
+      /** Why the first undecided run is undecided, unless the event limit ended it. This may explain a mismatch. */
       readonly undecided?: string;
     }
   | { readonly kind: "missing"; readonly cause: string };

@@ -33,8 +33,8 @@ export function varyScenario(suite: AnySuite, scenario: Scenario, number: number
 }
 
 /**
- * Returns a variation that has the events of a scenario. That of a timed scenario has another seed, and so other
- * latencies and timeouts. Every second one also stretches the times of the faults and operations. A script fixes the
+ * Varies a scenario's seed and times, without adding events. A timed scenario gets another seed, and so other
+ * latencies and timeouts. Every second variation also stretches the times of the faults and operations. A script fixes the
  * order of events whatever the seed is, so all its variations stretch its waits, and every third one keeps the seed.
  *
  * A suite may refuse the stretched times, as a component run does if it gets too short. Such a variation keeps the times

@@ -41,7 +41,7 @@ function renderEffect(suite: string, change: ChangeResult): Content {
   const { smallest } = change;
   const rows = orderedFunctions(change).map(
     (one) =>
-      html`<tr><th scope="row"><code>${one.name}</code></th><td>${one.file}:${one.line}</td><td class="wide">${describeBehaviour(one)}</td></tr>`,
+      html`<tr><th scope="row"><code>${one.name}</code></th><td>${one.file}:${one.line}</td><td class="wide">${describeBehaviour(one, change)}</td></tr>`,
   );
   const table = html`<div class="card scroll"><table class="list dense"><thead><tr><th>Function</th><th>Place</th><th class="wide">Effect</th></tr></thead><tbody>${rows}</tbody></table></div>`;
   const step =
