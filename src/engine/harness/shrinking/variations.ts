@@ -91,7 +91,7 @@ function delayTimers(events: readonly ScriptEvent[], key: StreamKey, number: num
   if (randomBits(own, 0, 0) < 0) return events;
   const { min, max } = TIMER_DELAY_MS;
   const wait = { kind: "wait", ms: scaleMs(min, (max / min) ** randomUniform(own, 0, 1)) } as const;
-  return events.flatMap((event) => (event.kind === "timer" ? [event, wait] : event));
+  return events.flatMap((event): readonly ScriptEvent[] => (event.kind === "timer" ? [event, wait] : [event]));
 }
 
 function scaleMs(ms: number, factor: number): number {
