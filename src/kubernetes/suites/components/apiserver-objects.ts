@@ -1,4 +1,5 @@
 /** The objects of the API server's component runs, and the changes that requests ask for. */
+import type { Container, Job, Pod } from "../../../../models/machinery/kinds/index.ts";
 import { weighted } from "../../../engine/generators/arbitrary.ts";
 import { type Arbitrary, fc } from "../../../engine/harness/suite/fast-check.ts";
 import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
@@ -8,6 +9,7 @@ import { HOLD } from "../shared/features/lifecycle/actions.ts";
 import { overlay } from "../shared/overlay.ts";
 import { ago, controlledBy, oneOf, withProbability } from "./component.ts";
 import { LABELS } from "./pods.ts";
+import { withResources } from "./resizes.ts";
 
 /** A kind of object, as these runs generate it. */
 export interface Kind {
@@ -17,6 +19,8 @@ export interface Kind {
   readonly content: Arbitrary<object>;
   /** Generates the fields that an object has got before the run, such as its status. */
   readonly history?: Arbitrary<object>;
+  /** Generates a function that adds the fields of a status that depend on the object's content and history. */
+  readonly report?: Arbitrary<(object: ManifestSpec) => ManifestSpec>;
   /** Merge patches of the object. The server must refuse or ignore some of them. */
   readonly changes: readonly object[];
   /** Merge patches for each subresource that can be updated. */
@@ -51,7 +55,7 @@ const container = (part: object = {}) => ({ name: "main", image: "app:v1", ...pa
 const cpu = (request: string, limit: string) => ({
   containers: [container({ resources: { requests: { cpu: request }, limits: { cpu: limit } } })],
 });
-const readiness = (status: string) => ({ conditions: [{ type: "Ready", status }] });
+const readiness = (status: string) => ({ conditions: [{ type: "Ready", status, observedGeneration: 1 }] });
 
 const PHASES = [
   [6, { phase: "Running", ...readiness("True") }],
@@ -62,6 +66,28 @@ const PHASES = [
   [1, { phase: "Failed" }],
 ] as const;
 
+/** Returns the fields that the scheduler or a kubelet has added to the status of a pod. */
+function podReport({ spec, status: { phase, conditions } = {} }: Pod): object {
+  if (spec.nodeName === undefined)
+    return phase === "Pending" && spec.schedulingGates === undefined ? { nominatedNodeName: "node-1" } : {};
+  const hasEnded = phase === "Succeeded" || phase === "Failed";
+  const ended = { terminated: { exitCode: Number(phase === "Failed"), finishedAt: ago(5) } };
+  const state = hasEnded ? ended : phase === "Pending" ? { waiting: {} } : { running: { startedAt: ago(50) } };
+  const ready = conditions?.[0]?.status === "True";
+  const statusesOf = (containers: readonly Container[]) =>
+    containers.map(({ name, image }) => ({ name, image, imageID: "", ready, restartCount: 0, state }));
+  return {
+    observedGeneration: 1,
+    hostIP: "192.168.0.1",
+    hostIPs: [{ ip: "192.168.0.1" }],
+    podIP: "10.244.1.2",
+    podIPs: [{ ip: "10.244.1.2" }],
+    containerStatuses: statusesOf(spec.containers),
+    initContainerStatuses: spec.initContainers && statusesOf(spec.initContainers),
+    ...(phase === "Failed" && { reason: "Evicted", message: "The node was low on resource: memory." }),
+  };
+}
+
 const POD: Kind = {
   apiVersion: "v1",
   kind: "Pod",
@@ -71,8 +97,15 @@ const POD: Kind = {
     optional(0.7, "terminationGracePeriodSeconds", 0, 1, 10, 60),
     weighted<object>([14, { nodeName: "node-1" }], [7, {}], [1, { schedulingGates: [{ name: HOLD }] }]),
     optional(0.15, "activeDeadlineSeconds", 3600),
+    optional(0.15, "initContainers", [
+      { ...cpu("100m", "100m").containers[0], name: "proxy", restartPolicy: "Always" },
+    ]),
   ),
   history: weighted<object>(...PHASES).map((status) => ({ status })),
+  report: withResources.map((resized) => (pod) => {
+    const reported = overlay(pod, { status: podReport(pod as unknown as Pod) });
+    return (pod as unknown as Pod).spec.nodeName === undefined ? reported : resized(reported);
+  }),
   changes: [...SUBJECTS["pods"]!.patches, { spec: { schedulingGates: null } }, { spec: { nodeName: "node-2" } }],
   subresources: {
     status: PHASES.map(([, status]) => ({ status })),
@@ -87,16 +120,43 @@ const TEMPLATE_CHANGES = [
   ...SUBJECTS["replicasets"]!.patches,
 ];
 
-function workload(kind: string): Kind {
+/** The counts in the status of a workload that not every kind has. */
+const OWN_COUNTS = {
+  ReplicaSet: { fullyLabeledReplicas: 2, terminatingReplicas: 0 },
+  Deployment: { updatedReplicas: 1, unavailableReplicas: 1, terminatingReplicas: 0, collisionCount: 1 },
+  StatefulSet: { currentReplicas: 1, updatedReplicas: 1, collisionCount: 1 },
+};
+
+function workload(kind: keyof typeof OWN_COUNTS): Kind {
   const status = { observedGeneration: 1, replicas: 2 };
   return {
     apiVersion: "apps/v1",
     kind,
     content: within("spec", oneOf({ selector: { matchLabels: LABELS }, template }), optional(0.7, "replicas", 0, 2)),
-    history: optional(0.7, "status", status),
+    history: optional(0.7, "status", status, {
+      ...status,
+      readyReplicas: 2,
+      availableReplicas: 1,
+      ...OWN_COUNTS[kind],
+    }),
     changes: [...TEMPLATE_CHANGES, ...SCALES],
     subresources: { status: [{ status }, { status: { replicas: 0 } }, { status: { replicas: -1 } }], scale: SCALES },
   };
+}
+
+const jobConditions = (...types: readonly string[]) => types.map((type) => ({ type, status: "True" }));
+
+/** Returns the status that the Job controller has given a Job. One of the Job's pods has succeeded, and one has failed. */
+function jobReport({ spec }: Job, hasFinished: boolean): object {
+  const isIndexed = spec.completionMode === "Indexed";
+  const counts = { startTime: ago(50), succeeded: 1, failed: 1, ready: 0, terminating: 0, uncountedTerminatedPods: {} };
+  const indexes = isIndexed && { completedIndexes: "0", failedIndexes: "" };
+  if (spec.suspend === true) return { ...counts, ...indexes, conditions: jobConditions("Suspended") };
+  // The UIDs of an Indexed Job's succeeded pods are never listed, because their indexes count them.
+  const uncountedTerminatedPods = { failed: ["pod-2"], ...(!isIndexed && { succeeded: ["pod-3"] }) };
+  if (!hasFinished) return { ...counts, ...indexes, active: Number(isIndexed), uncountedTerminatedPods };
+  const end = { succeeded: 2, completionTime: ago(5), conditions: jobConditions("SuccessCriteriaMet", "Complete") };
+  return { ...counts, ...indexes, ...end, ...(isIndexed && { completedIndexes: "0,1" }) };
 }
 
 /** A Job is the only kind here whose deletion orphans its dependents by default. */
@@ -108,7 +168,11 @@ const JOB: Kind = {
     oneOf({ manualSelector: true, selector: { matchLabels: LABELS } }),
     oneOf({ template: overlay(template, { spec: { restartPolicy: "Never" } }) }),
     optional(0.3, "suspend", true),
+    oneOf({ completions: 2 }, { completions: 2, completionMode: "Indexed", backoffLimitPerIndex: 2 }),
   ),
+  report: fc
+    .boolean()
+    .map((hasFinished) => (job) => ({ ...job, status: jobReport(job as unknown as Job, hasFinished) })),
   changes: [
     TEMPLATE_CHANGES[0]!,
     ...[{ parallelism: 3 }, { completions: 3 }, { suspend: true }].map((spec) => ({ spec })),
@@ -148,6 +212,17 @@ const BUDGET_STATUSES = [
   currentHealthy,
   desiredHealthy,
   disruptionsAllowed: Math.max(0, currentHealthy - desiredHealthy),
+  conditions: [
+    {
+      type: "DisruptionAllowed",
+      ...(currentHealthy > desiredHealthy
+        ? { status: "True", reason: "SufficientPods" }
+        : { status: "False", reason: "InsufficientPods" }),
+      message: "",
+      observedGeneration: 1,
+      lastTransitionTime: ago(50),
+    },
+  ],
 }));
 
 const BUDGET: Kind = {
@@ -162,6 +237,8 @@ const BUDGET: Kind = {
   history: merged(
     oneOf(...BUDGET_STATUSES.map((status) => ({ status }))),
     optional(0.15, "status", { observedGeneration: 0 }),
+    // The eviction of a pod was granted, but its deletion has failed or is complete.
+    optional(0.25, "status", { disruptedPods: { a: ago(1) } }, { disruptedPods: { gone: ago(1) } }),
   ),
   changes: [{ minAvailable: 1 }, { selector: null }, { maxUnavailable: 1 }].map((spec) => ({ spec })),
 };

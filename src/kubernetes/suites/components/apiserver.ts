@@ -45,16 +45,25 @@ type Slot = Subject & { readonly stored: ManifestSpec | null };
 
 /** Generates an object that is live, terminating or missing. */
 function slot(resource: string, namespace: string, name: string, share: number): Arbitrary<Slot> {
-  const { apiVersion, kind, content, history = oneOf({}) } = KINDS[resource]!;
+  const { apiVersion, kind, content, history = oneOf({}), report } = KINDS[resource]!;
   const target = { resource, namespace, name };
   const uid = `${resource}-${namespace}-${name}`;
   const since = weighted([resource === "namespaces" ? 60 : 15, 0], [1, 2], [1, 20], [1, 40]);
   const exists = fc.nat(99).map((percent) => percent < share * 100);
-  return fc.tuple(merged(metadata, content), history, exists, since).map(([drawn, past, isStored, sinceSeconds]) => {
-    const seen = overlay(manifest(apiVersion, kind, namespace, name), drawn);
-    const live = [past, { metadata: { uid } }].reduce<ManifestSpec>(overlay, seen);
-    return { target, uid, seen, stored: !isStored ? null : sinceSeconds > 0 ? terminating(live, sinceSeconds) : live };
-  });
+  const reports = report === undefined ? fc.constant([]) : listOf(report, 0, 1);
+  return fc
+    .tuple(merged(metadata, content), history, reports, exists, since)
+    .map(([drawn, past, [complete], isStored, sinceSeconds]) => {
+      const seen = overlay(manifest(apiVersion, kind, namespace, name), drawn);
+      const known = [past, { metadata: { uid } }].reduce<ManifestSpec>(overlay, seen);
+      const live = complete?.(known) ?? known;
+      return {
+        target,
+        uid,
+        seen,
+        stored: !isStored ? null : sinceSeconds > 0 ? terminating(live, sinceSeconds) : live,
+      };
+    });
 }
 
 /** Generates the objects of a run: a few of one resource, and some that govern the requests about them. */

@@ -8,13 +8,14 @@ import { objectRef } from "../shared/episode.ts";
 import { namespaced, quotaScope, someAmounts } from "../shared/features/admission/policies.ts";
 import { barePod } from "../shared/features/lifecycle/actions.ts";
 import { overlay } from "../shared/overlay.ts";
-import { anyOf, applying, changing, deleting, patching } from "./changes.ts";
+import { anyOf, applying, type Change, changing, deleting, patching } from "./changes.ts";
 import { ago, type Component, controlledBy, listOf, ofApps, ofKind, oneOf, withProbability } from "./component.ts";
 import { withConnectionFaults } from "./connection-faults.ts";
 import { withUntimedConditions } from "./malformed.ts";
 import { LABELS, membership, ownerMetadata, podChange, replicaSet, somePods, workloadChange } from "./pods.ts";
 import { withRefusals } from "./refusals.ts";
 import { withFailedAdoption, withReplacement } from "./replacements.ts";
+import { endingResize, reportsResources, withResources } from "./resizes.ts";
 import { foreignCondition, optionalFields, withOwnerChange } from "./workloads.ts";
 
 const ownedBy = (set: string) =>
@@ -121,6 +122,7 @@ const charged = fc
       { containers: [{ name: "main", resources: { limits: { cpu: "300m", memory: "128Mi" } } }] },
       { containers: [{ name: "main", resources: { limits: { "example.com/gpu": "1", "ephemeral-storage": "1Gi" } } }] },
       { initContainers: [{ name: "setup", image: "app:v1", resources: { limits: { cpu: "1" } } }] },
+      { initContainers: [{ name: "proxy", resources: { limits: { cpu: "100m" } } }] },
       { resources: { requests: { cpu: "500m" }, limits: { cpu: "2" } } },
       { containers: [{ name: "main", resources: { limits: { "hugepages-2Mi": "4Mi" } } }] },
     ),
@@ -211,8 +213,18 @@ const quotaChange = anyOf(
   deleting(objectRef("resourcequotas", "default", "scoped")),
 );
 
+/** Generates the pods of a namespace. In half of all lists, the running pods report their resources. */
+const chargedPods = fc
+  .tuple(somePods("web", 4, merged(charged, placed)), fc.boolean(), listOf(withResources, 4, 4))
+  .map(([pods, doReport, reports]) => (doReport ? pods.map((pod, i) => reports[i]!(pod)) : pods));
+
+const resizeEnd: Change = (objects) => {
+  const pod = (objects as unknown as readonly Pod[]).find((one) => one.kind === "Pod" && reportsResources(one));
+  return pod ? endingResize(objectRef("pods", pod.metadata.namespace ?? "default", pod.metadata.name), pod) : null;
+};
+
 const quotaObjects = fc
-  .tuple(hard, scoped, somePods("web", 4, merged(charged, placed)), listOf(counted, 0, 3), earlierStatus)
+  .tuple(hard, scoped, chargedPods, listOf(counted, 0, 3), earlierStatus)
   .map(([limits, scope, pods, others, statusFor]): readonly ManifestSpec[] => [
     namespaced("ResourceQuota", "default", "all", { spec: { hard: limits }, ...statusFor(limits) }),
     namespaced("ResourceQuota", "default", "scoped", { spec: scope, ...statusFor(scope.hard) }),
@@ -225,5 +237,5 @@ export const QUOTA: Component = {
   subject: ofKind("ResourceQuota"),
   properties: ["apiserver/quota-usage-is-counted"],
   durationMs: 1500,
-  inputs: changing(quotaObjects, [podChange, quotaChange]),
+  inputs: changing(quotaObjects, [fc.oneof(podChange, podChange, fc.constant(resizeEnd)), quotaChange]),
 };

@@ -35,7 +35,13 @@ const rollingUpdate = fc
   .record({ maxSurge: bound, maxUnavailable: bound })
   .filter(({ maxSurge, maxUnavailable }) => maxSurge !== 0 || maxUnavailable !== 0);
 
-const FAILURE = { type: "ReplicaFailure", status: "True", reason: "FailedCreate", lastTransitionTime: ago(20) };
+const FAILURE = {
+  type: "ReplicaFailure",
+  status: "True",
+  reason: "FailedCreate",
+  message: 'pods "web-" is forbidden: exceeded quota: all',
+  lastTransitionTime: ago(20),
+};
 
 /** Generates the size of a ReplicaSet, by how many pods its counts fall short of that, and its rare fields. */
 const set = fc.record({

@@ -11,7 +11,8 @@ import { type Action, barePod, type ObjectRef } from "../shared/features/lifecyc
 import { overlay } from "../shared/overlay.ts";
 import { applying, deleting, inOrder, patching, reporting } from "./changes.ts";
 import { type Inputs, oneOf } from "./component.ts";
-import { type Aspect, NODE } from "./scheduler.ts";
+import { endingResize, reportsResources } from "./resizes.ts";
+import { type Aspect, NODE, NODE_CONDITIONS } from "./scheduler.ts";
 import { NEW_LABELS } from "./scheduler-obstacles.ts";
 import { CSI_DRIVERS } from "./scheduler-volumes.ts";
 
@@ -115,6 +116,7 @@ export const EDITS = {
   newWaitingPod: arrival(isWaiting),
   podLabels: edit(isRunning, ...POD_LABELS),
   podRequests: edit((object) => isRunning(object) && hasRequests(object), ...RESIZES),
+  resizeEnds: edit((object) => isRunning(object) && reportsResources(object as Pod), endingResize),
   podGone: edit(
     isRunning,
     (ref) => deleting(ref, { gracePeriodSeconds: 0 }),
@@ -139,6 +141,7 @@ export const EDITS = {
       (allocatable) => report({ allocatable }),
     ),
   ),
+  condition: edit(isNode, ...NODE_CONDITIONS.map(report)),
   nodeReplaced: edit(isNode, (ref, node: ManifestSpec) => (atMs) => [
     ...deleting(ref)(atMs),
     ...create(ref, node)(atMs),

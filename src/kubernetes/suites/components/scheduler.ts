@@ -10,12 +10,15 @@ import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
 import { asKubeObject } from "../../cluster/system/requests.ts";
 import { overlay } from "../shared/overlay.ts";
 import { ago, type Component, few, fewParts, listOf, oneOf, withProbability } from "./component.ts";
+import { withResources } from "./resizes.ts";
 import { VOLUME_ASPECTS } from "./scheduler-volumes.ts";
 
 /** An aspect of scheduling, as the parts that it adds to each pod and node, and its other objects. */
 export interface Aspect {
   readonly pod?: Arbitrary<object>;
   readonly runningPod?: Arbitrary<object>;
+  /** Completes the status of a running pod that has the parts of all aspects. */
+  readonly report?: Arbitrary<(pod: ManifestSpec) => ManifestSpec>;
   readonly waitingPod?: Arbitrary<object>;
   readonly node?: Arbitrary<object>;
   readonly objects?: Arbitrary<readonly object[]>;
@@ -127,11 +130,18 @@ const constraint = merged(
   withProbability(0.2, oneOf({ matchLabelKeys: ["tier"] })),
 );
 
-const budget = fc.tuple(selector, fc.nat(1)).map(([chosen, disruptionsAllowed]) => ({
+/** Generates the pods whose eviction a budget has granted. Their deletion may not have begun yet, or may be complete. */
+const evicted = fc
+  .subarray(["running-1", "running-2", "running-3", "running-4"], { minLength: 1 })
+  .map((names) => ({ disruptedPods: Object.fromEntries(names.map((name) => [name, ago(1)])) }));
+
+const allowance = merged(fc.record({ disruptionsAllowed: fc.nat(1) }), withProbability(0.5, evicted));
+
+const budget = fc.tuple(selector, allowance).map(([chosen, allowed]) => ({
   apiVersion: "policy/v1",
   kind: "PodDisruptionBudget",
   spec: { selector: chosen, minAvailable: 1 },
-  status: { observedGeneration: 1, disruptionsAllowed, currentHealthy: 2, desiredHealthy: 1, expectedPods: 2 },
+  status: { observedGeneration: 1, ...allowed, currentHealthy: 2, desiredHealthy: 1, expectedPods: 6 },
 }));
 
 const port = merged(
@@ -147,19 +157,32 @@ const device = fc
 
 const image = (name: string, megabytes: number) => ({ names: [name], sizeBytes: megabytes * 1_000_000 });
 
-export const ASPECTS: Readonly<Record<string, Aspect>> = {
-  resources: {
-    pod: inContainer(fc.record({ resources: fc.record({ requests }) })),
-    node: fc.record({
-      status: fc.record({
-        allocatable: fc.record({
-          cpu: fc.constantFrom("1", "2"),
-          memory: fc.constantFrom("1Gi", "2Gi"),
-          pods: fc.constantFrom("2", "20", "20"),
-        }),
+/** The conditions of a node. The scheduler must ignore them, because only the taints that follow them count. */
+export const NODE_CONDITIONS = ["Ready", "MemoryPressure"].flatMap((type) =>
+  ["True", "False"].map((status) => ({ conditions: [{ type, status }] })),
+);
+
+const RESOURCES = {
+  pod: inContainer(fc.record({ resources: fc.record({ requests }) })),
+  node: fc.record({
+    status: fc.record({
+      allocatable: fc.record({
+        cpu: fc.constantFrom("1", "2"),
+        memory: fc.constantFrom("1Gi", "2Gi"),
+        pods: fc.constantFrom("2", "20", "20"),
       }),
     }),
-  },
+  }),
+};
+
+/** A sidecar. It replaces the first init container of `podResources`, so that the pod's own requests still suffice. */
+const sidecar = requests.map((own) => ({
+  initContainers: [{ name: "init-0", image: "app:v1", restartPolicy: "Always", resources: { requests: own } }],
+}));
+
+export const ASPECTS: Readonly<Record<string, Aspect>> = {
+  resources: RESOURCES,
+  resizes: { ...RESOURCES, runningPod: withProbability(0.4, inSpec(sidecar)), report: withResources },
   podResources: {
     pod: inSpec(
       merged(
@@ -184,14 +207,17 @@ export const ASPECTS: Readonly<Record<string, Aspect>> = {
   ports: { pod: inContainer(maybe("ports", few(port))) },
   taints: {
     pod: inSpec(maybe("tolerations", few(toleration))),
-    node: inSpec(
-      merged(
-        withProbability(
-          0.6,
-          fc.record({ taints: fc.uniqueArray(taint, { minLength: 1, maxLength: 2, selector: ({ key }) => key }) }),
+    node: merged(
+      inSpec(
+        merged(
+          withProbability(
+            0.6,
+            fc.record({ taints: fc.uniqueArray(taint, { minLength: 1, maxLength: 2, selector: ({ key }) => key }) }),
+          ),
+          withProbability(0.1, oneOf({ unschedulable: true })),
         ),
-        withProbability(0.1, oneOf({ unschedulable: true })),
       ),
+      maybe("status", oneOf(...NODE_CONDITIONS)),
     ),
   },
   nodeAffinity: {
@@ -375,6 +401,9 @@ export function clusterWith(
   const podParts = [labels.map((own) => ({ metadata: { labels: own } })), ...aspects.flatMap(({ pod }) => pod ?? [])];
   const named = (prefix: string) => (pods: object[][]) =>
     pods.map((parts, i) => joined([POD, { metadata: { name: `${prefix}-${i + 1}` } }, ...parts]));
+  const runningPod = fc
+    .tuple(fc.tuple(running(nodeCount), ...podParts, ...runningParts), ...aspects.flatMap(({ report }) => report ?? []))
+    .map(([parts, ...reports]) => [reports.reduce((pod, report) => report(pod), joined([POD, ...parts]))]);
   const nodes = listOf(fc.tuple(zone, ...aspects.flatMap(({ node }) => node ?? [])), nodeCount, nodeCount).map((all) =>
     all.map(([inZone, ...parts], i) => {
       const name = `node-${i + 1}`;
@@ -386,7 +415,7 @@ export function clusterWith(
     .tuple(
       fc.oneof({ weight: crowdedOneIn - 1, arbitrary: fc.constant(null) }, { weight: 1, arbitrary: spare }),
       nodes,
-      listOf(fc.tuple(running(nodeCount), ...podParts, ...runningParts), 1, 2 * nodeCount).map(named("running")),
+      listOf(runningPod, 1, 2 * nodeCount).map(named("running")),
       listOf(fc.tuple(waiting(nodeCount), ...podParts, ...waitingParts), 2, waitingMax).map(named("waiting")),
       ...aspects.flatMap(({ objects }) => objects ?? []),
     )

@@ -8,6 +8,7 @@ import { overlay } from "../shared/overlay.ts";
 import { LAST_CHANGE_MS } from "./changes.ts";
 import { type Component, listOf, oneOf } from "./component.ts";
 import { TERMINATING_NAMESPACE } from "./refusals.ts";
+import { withResources } from "./resizes.ts";
 import { ASPECTS, type Aspect, clusterWith, FIRST_DECISIONS } from "./scheduler.ts";
 import { anyEdit, EDITS, inputsOf, isWaiting, NO_GRACE } from "./scheduler-edits.ts";
 import { OBSTACLES } from "./scheduler-obstacles.ts";
@@ -36,6 +37,7 @@ const situation = weighted<Situation>(
   [1, [[OBSTACLES.ports], "podGone", "waitingPodGone", "emptyNode"]],
   [2, [[OBSTACLES.cpu], ...FOR_ROOM]],
   [2, [[OBSTACLES.memory], ...FOR_ROOM]],
+  [2, [[OBSTACLES.cpu, { report: withResources }], "resizeEnds", "resizeEnds", "podRequests", "podGone"]],
   [2, [[OBSTACLES.affinity], "podLabels", "ownLabels", "wantedPod", "zone"]],
   [2, [[OBSTACLES.ownAntiAffinity], ...AMONG_PODS]],
   [2, [[OBSTACLES.othersAntiAffinity], "podGone", "ownLabels"]],
@@ -64,9 +66,9 @@ const situation = weighted<Situation>(
       "volumeLimit",
     ],
   ],
-  [1, [usual("disks", "ports"), "podGone", "emptyNode"]],
-  [1, [usual("taints", "nodeAffinity"), "taints", "toleration", "zone", "size", "newNode"]],
-  [1, [usual("resources", "devices", "podResources"), ...FOR_ROOM, "waitingPodGone"]],
+  [1, [usual("disks", "ports", "images"), "podGone", "emptyNode"]],
+  [1, [usual("taints", "nodeAffinity"), "taints", "toleration", "zone", "size", "newNode", "condition"]],
+  [1, [usual("resizes", "devices", "podResources"), ...FOR_ROOM, "resizeEnds", "waitingPodGone"]],
   [1, [usual("podAffinity", "podAntiAffinity", "namespaces"), ...AMONG_PODS, "newPod", "newWaitingPod"]],
   [1, [[...usual("spread", "taints"), NO_PREEMPTION], ...AMONG_PODS, "taints", "newPod", "nodeGone"]],
 );

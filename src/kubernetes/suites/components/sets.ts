@@ -189,6 +189,7 @@ const statefulSetObjects = fc
     /** The name of a further pod that the set selects, although it is not named after the set. */
     stranger: weighted([18, null], [1, "other-1"], [1, "web-extra"]),
     optional: optionalFields,
+    foreignCondition,
     rare: withProbability(
       0.15,
       oneOf({ serviceName: null }, { volumeClaimTemplates: null }, { revisionHistoryLimit: -1 }),
@@ -231,7 +232,8 @@ const statefulSetObjects = fc
         return own === null ? [] : [{ apiVersion: "v1", kind: "PersistentVolumeClaim", metadata, spec: CLAIM }];
       }),
     );
-    return [letters === "" ? set : { ...set, status }, ...revisionsOf(set, letters), ...members, ...existing];
+    const stored = overlay(letters === "" ? set : { ...set, status }, drawn.foreignCondition);
+    return [stored, ...revisionsOf(set, letters), ...members, ...existing];
   });
 
 /** A StatefulSet at any stage of an update, whose pods and claims may be missing, surplus or terminating. */

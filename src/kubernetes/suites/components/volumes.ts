@@ -181,8 +181,11 @@ export const VOLUME_BINDER: Component = {
 const IN_USE = [`default/${claimName(1)}`];
 
 const user = fc
-  .tuple(usage, weighted<object>([4, { running: {} }], [1, { waiting: {} }]))
-  .map(([part, state]) => ({ ...part, status: { containerStatuses: [{ name: "main", state }] } }));
+  .tuple(usage, weighted<object>([4, { running: {} }], [1, { waiting: {} }], [1, { terminated: { exitCode: 1 } }]))
+  .map(([part, state]) => ({
+    ...part,
+    status: { containerStatuses: [{ name: "main", state, ...(!("running" in state) && { ready: false }) }] },
+  }));
 
 /** Generates the state of an attachment, or null for none. */
 const attachment = weighted<object | null>(
