@@ -4,7 +4,9 @@ import { join } from "node:path";
 import { parse } from "@babel/parser";
 import { expect, test } from "vitest";
 import { KNOWN_RESOURCES } from "../../../models/machinery/resources.ts";
+import { recordStatusReads } from "../../../test/generators/status-reads.ts";
 import { scenarioOf } from "../../engine/harness/campaign/campaign.ts";
+import { sampleComponentRuns } from "../../engine/searches/component-runs.ts";
 import { SUITES } from "../../entries/built-in-suites.ts";
 import { PROJECT_ROOT } from "../../runner/loader/project.ts";
 import { CONTROL_PLANE_FEATURES as FEATURES } from "./control-plane/controllers.ts";
@@ -25,6 +27,21 @@ const WRITTEN_BY_THE_CLUSTER: Readonly<Record<string, string>> = {
   "PodSpec.preemptionPolicy": "admission, from the PriorityClass",
   "PodSpec.priority": "admission, from the PriorityClass",
   "Taint.timeAdded": "the node lifecycle controller",
+};
+
+/** Fields of statuses that a component reads and never finds, by component, each with the reason. */
+const NEVER_REPORTED: Readonly<Record<string, Readonly<Record<string, string>>>> = {
+  apiserver: {
+    "Pod.status.resourceClaimStatuses": "dynamic resource allocation is not modelled",
+    "ReplicaSet.status.collisionCount": "a ReplicaSet has no such field, but shares its validation with kinds that do",
+  },
+  endpoints: { "Pod.status.podIPs": "it is read only if `podIP` is missing, and the API stores both or neither" },
+  endpointslice: { "Pod.status.podIPs": "it is read only if `podIP` is missing, and the API stores both or neither" },
+  kubelet: {
+    "Node.status.nodeInfo": "only the kubelet itself writes it, and only if the scenario sets `kubernetesVersion`",
+    "Pod.status.containerStatuses.resources": "only the kubelet itself writes it, and its model resizes no container",
+    "Pod.status.initContainerStatuses.resources": "only the kubelet itself writes it, and its model resizes no sidecar",
+  },
 };
 
 const MODELS = join(PROJECT_ROOT, "models");
@@ -49,7 +66,10 @@ const WORDS = new Set(
 
 const EVERYTHING = Symbol("a value with every field");
 
-/** Adds the fields that a value has to `found`, each as `Type.path`, by the nearest named type. */
+/**
+ * Adds the fields that a value has to `found`, each as `Type.path`, by the nearest named type. People write no status,
+ * so statuses have a test of their own.
+ */
 function collect(type: Loose, value: Loose, path: string, found: Set<string>): void {
   if (value === undefined || value === null) return;
   if (type.type === "TSTypeOperator") collect(type.typeAnnotation, value, path, found);
@@ -140,6 +160,27 @@ test("every field of a spec that a model reads is generated", { timeout: 120_000
   const missing = read.filter((field) => !generated.has(field) && !(field in WRITTEN_BY_THE_CLUSTER));
   expect(missing).toEqual([]);
 });
+
+const COMPONENTS = SUITES.flatMap((suite) =>
+  Object.entries(suite.componentRuns?.components ?? {}).map(([name, arbitrary]) => ({ suite, name, arbitrary })),
+);
+
+// In a whole cluster, components write the statuses. A component that runs alone gets them from its generator.
+test.each(COMPONENTS)(
+  "every field of a status that $name reads is generated in its runs of $suite.name",
+  { timeout: 120_000 },
+  ({ suite, name, arbitrary }) => {
+    const exceptions = NEVER_REPORTED[name] ?? {};
+    const reads = new Map<string, boolean>();
+    const missing = () => [...reads].flatMap(([field, isFound]) => (isFound || field in exceptions ? [] : [field]));
+    // A rare field gets up to 1,500 runs in which to occur.
+    for (let seed = 1; seed === 1 || (seed <= 10 && missing().length > 0); seed++)
+      recordStatusReads(suite, sampleComponentRuns(suite, arbitrary, seed, 150), reads);
+    expect(missing()).toEqual([]);
+    // Each exception must still be needed.
+    expect(Object.keys(exceptions).filter((field) => reads.get(field) !== false)).toEqual([]);
+  },
+);
 
 test("every feature is drawn, and so are nearly all pairs of features", () => {
   const names = Object.keys(FEATURES);
