@@ -8,8 +8,13 @@ import type { HorizontalPodAutoscaler } from "../../../models/machinery/kinds/in
 import { milliValue } from "../../../models/machinery/quantity.ts";
 import { describeMismatch, findMismatch } from "../../../src/engine/checkers/mismatch.ts";
 import { conditionOf, microsOf } from "../../cluster/objects.ts";
-import { wrongCount } from "./counts.ts";
+import { type Meanings, wrongCount } from "./counts.ts";
 import type { Measurement } from "./recommendation.ts";
+
+const MEANINGS: Meanings = {
+  currentReplicas: "give the size of the target that the autoscaler has read",
+  desiredReplicas: "give the size that the autoscaler has computed",
+};
 
 type Status = HorizontalPodAutoscaler["status"];
 
@@ -39,7 +44,7 @@ export interface Step {
 export function wrongStatus(status: Status, { from, to, reasons, measurements }: Step, wall: Micros): string | null {
   const isStuck = /^(Failed|Ambiguous)/.test(reasons.ScalingActive ?? "");
   const wrong =
-    wrongCount(status, { currentReplicas: from, ...(isStuck ? {} : { desiredReplicas: to }) }) ??
+    wrongCount(status, { currentReplicas: from, ...(isStuck ? {} : { desiredReplicas: to }) }, MEANINGS) ??
     wrongCondition(status, from === to ? reasons : { ...reasons, AbleToScale: "SucceededRescale" }) ??
     wrongMetrics(status, measurements ?? []);
   if (wrong !== null || from === to) return wrong;

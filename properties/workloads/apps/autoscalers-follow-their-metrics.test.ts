@@ -51,7 +51,7 @@ test("the status has the replicas and metrics that were read, and the reason of 
       .violated;
   expect(reported({})).toBeNull();
   expect(reported({ currentReplicas: 3 })).toBe(
-    "reports a status, but it has the wrong status.currentReplicas: expected 2, got 3",
+    "reports a status, but it has the wrong status.currentReplicas: expected 2, got 3; the field must give the size of the target that the autoscaler has read",
   );
   expect(reported(statusOf(100))).toMatch("currentMetrics[0].averageMilliValue: expected 105000, got 100000");
   expect(reported(statusOf(105, "ScaleDownStabilized"))).toMatch(

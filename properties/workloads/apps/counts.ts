@@ -33,14 +33,40 @@ export function sum<T>(values: readonly T[], numberOf: (value: T) => number | un
   return values.reduce((total, value) => total + (numberOf(value) ?? 0), 0);
 }
 
+/** The documented meaning of each field of a status. Each text continues "the field must". */
+export type Meanings = Readonly<Record<string, string>>;
+
+/** The meanings in the statuses of the API group apps. */
+const APPS_MEANINGS: Meanings = {
+  observedGeneration: "name the generation that the controller has read",
+  replicas: "count the workload's pods",
+  fullyLabeledReplicas: "count the pods that have all labels of the template",
+  readyReplicas: "count the ready pods",
+  availableReplicas: "count the pods that have been ready for minReadySeconds",
+  unavailableReplicas: "count the wanted pods that are not available",
+  terminatingReplicas: "count the pods that are being deleted and have not ended",
+  currentReplicas: "count the pods of the current revision",
+  updatedReplicas: "count the pods of the latest template",
+  desiredNumberScheduled: "count the nodes that should run the pod",
+  currentNumberScheduled: "count the nodes that should run the pod, and have one",
+  numberMisscheduled: "count the nodes that have the pod, but should not run it",
+  updatedNumberScheduled: "count the nodes that have a pod of the latest template",
+  numberReady: "count the nodes that should run the pod, and have a ready one",
+  numberAvailable: "count the nodes that should run the pod, and have an available one",
+  numberUnavailable: "count the nodes that should run the pod, and have no available one",
+};
+
 /**
- * Describes the first wrong count in a status, as in "it has the wrong status.replicas: expected 3, got 2", or returns
- * null if all are right. A missing field counts as 0, and the field of an unknown count must be missing.
+ * Describes the first wrong count in a status, as in "it has the wrong status.readyReplicas: expected 3, got 2; the
+ * field must count the ready pods", or returns null if all are right. A missing field counts as 0, and the field of an
+ * unknown count must be missing.
  */
-export function wrongCount(status: object | undefined, right: Counts): string | null {
+export function wrongCount(status: object | undefined, right: Counts, meanings = APPS_MEANINGS): string | null {
   for (const [field, number] of Object.entries(right)) {
     const told = (status as Counts | undefined)?.[field] ?? (number === undefined ? undefined : 0);
-    if (told !== number) return `it has the wrong ${describeMismatch(`status.${field}`, number, told)}`;
+    if (told === number) continue;
+    const rule = field in meanings ? `; the field must ${meanings[field]}` : "";
+    return `it has the wrong ${describeMismatch(`status.${field}`, number, told)}${rule}`;
   }
   return null;
 }

@@ -31,7 +31,9 @@ test("the status may count a node that went during or after the last sync", () =
   const set = web("DaemonSet", {}, { status });
   const story = (...nodes: Loose[]) =>
     new SyncStory(idleDaemonSetsAreDone, set, [webRevision("DaemonSet", 2), ...nodes]);
-  expect(story().ends().violated).toBe("it has the wrong status.desiredNumberScheduled: expected 0, got 1");
+  expect(story().ends().violated).toBe(
+    "it has the wrong status.desiredNumberScheduled: expected 0, got 1; the field must count the nodes that should run the pod",
+  );
   expect(story(node(0)).enqueues().ends().after(1).loses(node(0)).dequeues().ends().violated).toBeNull();
   const writing = story(node(0)).enqueues().updates(set);
   expect(writing.loses(node(0)).after(1).dequeues().ends().violated).toBeNull();

@@ -27,6 +27,6 @@ test("a surplus claim goes when its pod is gone", () => {
 
 test("the status counts the ready instances", () => {
   expect(left(pod(0, "2Gi", { ready: false }), bound(0))).toBe(
-    "it has the wrong status.readyReplicas: expected 0, got 1",
+    "it has the wrong status.readyReplicas: expected 0, got 1; the field must count the ready pods",
   );
 });

@@ -19,7 +19,7 @@ test("missing pods and orphans need a place in the queue", () => {
 test("a ready pod that is not available needs a timer", () => {
   expect(story(1, { availableReplicas: 0 }).ends(5).violated).toBeNull();
   expect(story(1, { availableReplicas: 0 }).ends().violated).toBe(
-    "it has the wrong status.availableReplicas: expected 1, got 0",
+    "it has the wrong status.availableReplicas: expected 1, got 0; the field must count the pods that have been ready for minReadySeconds",
   );
 });
 
