@@ -13,7 +13,6 @@ import { HOSTNAME_LABEL, ZONE_LABEL } from "../../models/machinery/well-known.ts
 import type { SchedulerState } from "../../models/scheduler/types.ts";
 import { controllerOf, selects } from "../cluster/objects.ts";
 import { informed } from "./decisions.ts";
-import { isBlank } from "./naive/filter.ts";
 
 /**
  * Returns the default constraints of a pod that has none (podtopologyspread, systemDefaultConstraints): hosts and zones,
@@ -67,13 +66,11 @@ export function skewWith(
   constraint: TopologySpreadConstraint,
 ): number {
   const { topologyKey, labelSelector, minDomains = 1 } = constraint;
-  // An empty selector counts no pods on nodes (common.go, countPodsMatchSelector).
-  const counted = isBlank(labelSelector) ? [] : pods;
   const counts = new Map<string, number>();
   for (const node of nodes) {
     const domain = node.metadata.labels?.[topologyKey];
     if (domain === undefined) continue;
-    const here = counted.filter(
+    const here = pods.filter(
       ({ spec, metadata }) =>
         spec.nodeName === node.metadata.name &&
         metadata.namespace === pod.metadata.namespace &&

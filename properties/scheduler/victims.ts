@@ -7,7 +7,7 @@ import type { Node, Pod, PodDisruptionBudget } from "../../models/machinery/kind
 import { conditionOf, isDeleting, microsOf, selects } from "../cluster/objects.ts";
 import type { Decided } from "./decisions.ts";
 import { fitsOn, type Known, naiveRefusals, priorityOf } from "./feasible.ts";
-import { isBlank, podsOn } from "./naive/filter.ts";
+import { podsOn } from "./naive/filter.ts";
 
 /** Whether a pod has the condition that a scheduler gives its victims. */
 export function isMarkedAsVictim({ status }: Pod): boolean {
@@ -104,12 +104,15 @@ function violatingOf(pods: readonly Pod[], budgets: readonly PodDisruptionBudget
   return violating;
 }
 
-/** Whether the preemption of a pod uses up one of the disruptions that a budget allows. */
+/**
+ * Whether the preemption of a pod uses up one of the disruptions that a budget allows. "An empty ({}) selector will
+ * select all pods within the namespace" (API, PodDisruptionBudgetSpec).
+ */
 export function countsAgainst(pod: Pod, budget: PodDisruptionBudget): boolean {
   const { namespace, labels = {}, name } = pod.metadata;
   const { selector } = budget.spec;
-  if (budget.metadata.namespace !== namespace || isBlank(selector) || !selects(selector, labels)) return false;
-  return Object.keys(labels).length > 0 && budget.status?.disruptedPods?.[name] === undefined;
+  if (budget.metadata.namespace !== namespace || !selects(selector, labels)) return false;
+  return budget.status?.disruptedPods?.[name] === undefined;
 }
 
 /** The names of {@link Choice.costs}. */

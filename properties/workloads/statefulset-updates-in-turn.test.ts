@@ -29,3 +29,10 @@ test("maxUnavailable counts only with its gate", () => {
   expect(two(true).deletes(pod(0, 1)).violated).toMatch(/while 2 are unavailable, and 2 may be/);
   expect(two(false).violated).toMatch(/while 1 are unavailable, and 1 may be/);
 });
+
+test("with that gate, a pod that is ready but not available may be replaced out of turn", () => {
+  const lowest = (seconds: number) =>
+    story({ minReadySeconds: 8 }, 1, { allowsMaxUnavailable: true }).after(seconds).deletes(pod(0, 1)).violated;
+  expect(lowest(7)).toBeNull();
+  expect(lowest(8)).toBe("updates pod web-0 before web-1");
+});

@@ -41,7 +41,9 @@ function checkRequest(sync: Sync<StatefulSet>, request: ApiRequest, { wall }: Mo
   const pod = pods.get(ordinal);
   if (pod === undefined || isTerminal(pod) || !wanted.includes(ordinal)) return null;
   const { replacesBrokenPods, allowsMaxUnavailable } = sync.config as StatefulSetConfig;
-  if ((isOrdered(set) ? replacesBrokenPods : allowsMaxUnavailable) && !isRunningAndReady(pod)) return null;
+  if (isOrdered(set) && replacesBrokenPods && !isRunningAndReady(pod)) return null;
+  // `maxUnavailable` limits the number of unavailable pods, which the deletion of such a pod does not raise.
+  if (!isOrdered(set) && allowsMaxUnavailable && whyUnavailable(set, pod, wall) !== null) return null;
   const gone = new Set(sync.exchanges.map((one) => ordinalOf(set, deletedBy(one.request, "pods") ?? "")));
   const above = wanted.filter((other) => other > ordinal);
   const update = updateRevisionIn(sync);

@@ -48,7 +48,8 @@ function whyPending(exemptions: Exemptions, stored: Stored<StatefulSet>): string
 /**
  * Returns why a StatefulSet with an exempt (blocked) pod has not got as far as it can, or null. A blocked pod stops an
  * update. An ordered set also stops at that pod, whereas a parallel set must have all its other pods. If admission
- * refuses a creation, that ends each sync, so only the pods that have a node must be ready.
+ * refuses a creation, only the pods that have a node must be ready, but a parallel set must still delete its surplus
+ * pods: it "will create and delete pods as soon as the stateful set replica count is changed" (API, Parallel).
  */
 function whyPendingWhileBlocked(exemptions: Exemptions, stored: Stored<StatefulSet>): string | null {
   const { metadata, spec } = stored.object;
@@ -67,8 +68,8 @@ function whyPendingWhileBlocked(exemptions: Exemptions, stored: Stored<StatefulS
       if (isOrdered) return null;
     } else if (isDeleting(pod.object) || !isReady(pod.object)) return `${what} is not complete: ${whyNotReady(pod)}`;
   }
-  const [extra] = pods.values();
-  if (extra === undefined || isOrdered || isRefused) return null;
+  const extra = [...pods.values()].find(({ object }) => !isRefused || !isDeleting(object));
+  if (extra === undefined || isOrdered) return null;
   return `${what} wants ${spec.replicas ?? 1} pods, but ${extra.key} exists, too`;
 }
 

@@ -26,3 +26,14 @@ test("violated when some pods are only ready", () => {
     "writes that its update is done, but only 1 of 2 pods are available",
   );
 });
+
+test("violated when all pods are updated and available, and the old revision stays current", () => {
+  const updated = (availableReplicas: number) => {
+    const object = set("v1", availableReplicas);
+    return { ...object, status: { ...(object["status"] as Loose), updatedReplicas: 2 } };
+  };
+  expect(story("v1", first).updates(updated(1)).violated).toBeNull();
+  expect(story("v1", first).updates(updated(2)).violated).toBe(
+    "writes that its update is not done, but all pods are updated and available: the current revision is still v1",
+  );
+});

@@ -1,6 +1,6 @@
 id: deleted-job-leaves-a-finalizer
 title: A deleted pod keeps its finalizer if one request fails right after its Job is deleted
-reference: unreported; kubernetes#108752 added this cleanup
+reference: kubernetes PR 141329, merged for 1.38
 affects: Kubernetes 1.36.3
 evidence: reproduced
 reproducedOn: transcript

@@ -1,6 +1,6 @@
 id: kubernetes-131917
 title: A Job that is created again under its old name waits for a pod of the deleted one
-reference: kubernetes#131917
+reference: kubernetes#131917; fixed in 1.36.6 by PR 142391
 affects: Kubernetes 1.36.3
 evidence: reproduced
 reproducedOn: simulator

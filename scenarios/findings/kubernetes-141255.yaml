@@ -1,6 +1,6 @@
 id: kubernetes-141255
 title: The scheduler exits, or mistakes one pod for another, if a pod is replaced while its watch is broken
-reference: kubernetes PR 141255, open; kubernetes#85726 was the same
+reference: kubernetes PR 141255; fixed in 1.36.7 by PR 144205; kubernetes#85726 was the same
 affects: Kubernetes 1.36.3
 evidence: reproduced
 reproducedOn: simulator

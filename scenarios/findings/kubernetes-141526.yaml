@@ -1,6 +1,6 @@
 id: kubernetes-141526
 title: An affinity term whose namespaceSelector has NotIn or DoesNotExist matches the pods of all namespaces
-reference: kubernetes#141526; fix in PR 141563
+reference: kubernetes#141526; fixed in 1.36.6 by PR 141563
 affects: Kubernetes 1.36.3
 evidence: reproduced
 reproducedOn: servers

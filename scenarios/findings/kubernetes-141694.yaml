@@ -1,6 +1,6 @@
 id: kubernetes-141694
 title: A preemptor is not tried again if its victims are gone before its preemption has ended
-reference: kubernetes#141694, open; fix in PR 142294
+reference: kubernetes#141694; PR 142623, merged for 1.38, covers a last victim that is gone before its deletion
 affects: Kubernetes 1.36.3
 evidence: reproduced
 reproducedOn: transcript

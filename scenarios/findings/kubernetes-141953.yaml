@@ -1,6 +1,6 @@
 id: kubernetes-141953
 title: A pod whose affinity selects namespaces by label is not tried again when a matching pod is created
-reference: kubernetes#141953, open; fix in PR 141954
+reference: kubernetes#141953; fixed for 1.38 by PR 143261
 affects: Kubernetes 1.36.3
 evidence: reproduced
 reproducedOn: transcript

@@ -16,4 +16,4 @@ edits:
           const { constraint, tally } = count;
     replace: |2-
           const { constraint, tally } = count;
-          if (other.pod.metadata.deletionTimestamp !== undefined || constraint.selector.requirements.length === 0) return count;
+          if (other.pod.metadata.deletionTimestamp !== undefined) return count;

@@ -1,6 +1,6 @@
 id: score-ignores-pod-level-requests
 title: A pod with pod-level requests gets the fuller node, because the score of NodeResourcesFit ignores them
-reference: unreported; pkg/scheduler/framework/plugins/noderesources/fit.go, NewFit
+reference: kubernetes PR 143765, merged for 1.38; pkg/scheduler/framework/plugins/noderesources/fit.go, NewFit
 affects: Kubernetes 1.36.3
 evidence: reproduced
 reproducedOn: servers

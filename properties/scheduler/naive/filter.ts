@@ -116,16 +116,10 @@ function withKeys(
   return { ...selector, matchExpressions: [...(selector.matchExpressions ?? []), ...added] };
 }
 
-/** Whether a selector is missing or has no requirements. */
-export function isBlank(selector: LabelSelector | undefined): boolean {
-  return Object.keys(selector?.matchLabels ?? {}).length + (selector?.matchExpressions ?? []).length === 0;
-}
-
 // ---- Spread
 
 export function countedOn(cluster: NaiveCluster, pod: Pod, constraint: TopologySpreadConstraint, node: Node): number {
   const selector = spreadSelector(pod, constraint);
-  if (isBlank(selector)) return 0;
   return podsOn(cluster, node).filter(
     ({ metadata }) =>
       metadata.namespace === pod.metadata.namespace &&

@@ -67,6 +67,12 @@ function nodeFrom(draw: Draw, index: number): Node {
   };
 }
 
+/** Never an empty selector, for which the model has the finding kubernetes-141340. */
+function spreadSelectorFrom(draw: Draw): LabelSelector {
+  const selector = selectorFrom(draw);
+  return Object.keys(selector).length > 0 ? selector : spreadSelectorFrom(draw);
+}
+
 function selectorFrom(draw: Draw): LabelSelector {
   const app = `a${draw(3)}`;
   return oneOf<LabelSelector>(
@@ -155,7 +161,7 @@ function podFrom(draw: Draw, name: string): Pod {
         maxSkew: 1 + draw(3),
         topologyKey: oneOf(draw, ...KEYS),
         whenUnsatisfiable: oneOf(draw, "DoNotSchedule" as const, "ScheduleAnyway" as const),
-        labelSelector: selectorFrom(draw),
+        labelSelector: spreadSelectorFrom(draw),
         ...(often(draw, 20) && { minDomains: 1 + draw(4) }),
         ...(often(draw, 30) && { nodeAffinityPolicy: oneOf(draw, "Honor" as const, "Ignore" as const) }),
         ...(often(draw, 30) && { nodeTaintsPolicy: oneOf(draw, "Honor" as const, "Ignore" as const) }),

@@ -99,17 +99,20 @@ function balance(cluster: NaiveCluster, pod: Pod, node: Node): number {
   return 50 + Math.trunc((50 + evenness([...there, pod]) - evenness(there)) / 2);
 }
 
+/** The image of a volume counts like that of a container. */
 function imagesThere(cluster: NaiveCluster, pod: Pod, node: Node): number {
   const tagged = (name: string) => (/:[^/]*$/.test(name) ? name : `${name}:latest`);
   const has = (other: Node, name: string) => other.status?.images?.find(({ names }) => names?.includes(name));
   const mebi = 1024 * 1024;
+  const mounted = (pod.spec.volumes ?? []).flatMap((volume) => (volume["image"] as { reference?: string }) ?? []);
+  const images = [...containersOf(pod.spec).map(({ image }) => image), ...mounted.map(({ reference }) => reference)];
   let sum = 0;
-  for (const { image = "" } of containersOf(pod.spec)) {
-    const name = tagged(image);
+  for (const image of images) {
+    const name = tagged(image ?? "");
     const size = has(node, name)?.sizeBytes ?? 0;
     sum += Math.trunc(size * (cluster.nodes.filter((other) => has(other, name)).length / cluster.nodes.length));
   }
-  const most = 1000 * mebi * containersOf(pod.spec).length;
+  const most = 1000 * mebi * images.length;
   const bounded = Math.min(Math.max(sum, 23 * mebi), most);
   return Math.trunc((100 * (bounded - 23 * mebi)) / (most - 23 * mebi));
 }

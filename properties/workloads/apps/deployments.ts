@@ -209,7 +209,7 @@ export function isInherited(annotation: string): boolean {
   return annotation !== LAST_APPLIED_ANNOTATION && !/^(deployment\.kubernetes\.io\/|deprecated\.)/.test(annotation);
 }
 
-/** Whether a request scales an old set down in a rolling update, which ignores a failure (reconcileOldReplicaSets). */
+/** Whether a request scales an old set down in a rolling update. */
 export function scalesDownInRollout(sync: Sync<Deployment>, request: ApiRequest): boolean {
   const set = updatedBy(request, "replicasets");
   if (set === null || isRecreate(sync.owner) || isScaling(sync.owner, membersIn(sync, "replicasets"))) return false;

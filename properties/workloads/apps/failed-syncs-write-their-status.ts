@@ -68,7 +68,7 @@ function outdatedBy<O extends ReplicaSet | StatefulSet | DaemonSet>(check: Reque
   return wrongCount(owner.status, observed) ?? (reasons.includes(null) ? null : reasons[0]!);
 }
 
-/** A rolling update goes on after it has failed to scale an old set down. Any other failure ends the sync. */
+/** A rolling update writes its status after it has failed to scale an old set down. Other failures may end the sync. */
 function outdatedRollout(sync: Sync<Deployment>): string | null {
   const { owner, exchanges } = sync;
   const goesOn = scalesDownInRollout(sync, exchanges.findLast(isFailedChange)!.request);

@@ -37,8 +37,19 @@ export const idleDeploymentsAreDone: ClusterProperty = {
   summary:
     "A Deployment for which no work is planned can take no step of its rollout, is scaled, has a right status and history, and has a timer for its progress deadline.",
   source: "kubernetes pkg/controller/deployment: syncDeployment and its event handlers; requeueStuckDeployment",
-  monitor: (context) => checkIdle(context, "deployment", ["replicasets", "pods"], workLeft, isNearDeadline),
+  monitor: (context) => checkIdle(context, "deployment", ["replicasets", "pods"], workLeft, mayRetry),
 };
+
+function mayRetry(owner: Deployment, session: LeaderSession): boolean {
+  // A rolling update cannot go on until such a set has a new status. Kubernetes 1.38 retries it meanwhile.
+  const sets = session.view.membersOf<ReplicaSet>("replicasets", owner);
+  return isNearDeadline(owner, session) || (!isRecreate(owner) && sets.some(countsRemovedPods));
+}
+
+/** Whether a ReplicaSet was scaled down, and its status still has more available pods than it wants. */
+function countsRemovedPods(set: ReplicaSet): boolean {
+  return (set.status?.availableReplicas ?? 0) > sizeOf(set);
+}
 
 /** From a second before its deadline, a rollout is checked by retries instead of a timer (requeueStuckDeployment). */
 function isNearDeadline(owner: Deployment, { wallUs }: LeaderSession): boolean {
@@ -127,9 +138,9 @@ function rolloutLeft({ owner, view, latest }: Idle<Deployment>, sets: readonly R
   const total = sum(sets, sizeOf);
   if (size > wanted || (size < wanted && total < most))
     return `${newSet.metadata.name} has ${size} of ${wanted} replicas, and all sets have ${total} of ${most}`;
-  // A failure to scale an old set down is not retried (rolling.go, reconcileOldReplicaSets).
+  // `workloads/batch/failed-syncs-are-retried` judges a sync that has failed to scale an old set down.
   if (old.length === 0 || latest?.exchanges.some(({ response }) => !isSuccess(response))) return null;
-  if (sets.some((set) => (set.status?.availableReplicas ?? 0) > sizeOf(set))) return null;
+  if (sets.some(countsRemovedPods)) return null;
   const kept = sum(old, sizeOf) + availableOf(newSet);
   return kept > least ? `its old and its available new replicas are ${kept}, and only ${least} are needed` : null;
 }

@@ -7,10 +7,10 @@ import { type Counts, count, isAvailable } from "./counts.ts";
 import { sizeOf } from "./replicasets.ts";
 import { membersIn } from "./workload-syncs.ts";
 
-/** Returns the ordinal in a pod's name, or -1 if the pod is not named after the StatefulSet. */
+/** Returns the ordinal in a pod's name, or -1 unless the name is `<set>-<ordinal>`. No ordinal is written as `01`. */
 export function ordinalOf({ metadata }: StatefulSet, name: string): number {
   const suffix = name.slice(metadata.name.length + 1);
-  return name.startsWith(`${metadata.name}-`) && /^\d+$/.test(suffix) ? Number(suffix) : -1;
+  return name.startsWith(`${metadata.name}-`) && /^(0|[1-9]\d*)$/.test(suffix) ? Number(suffix) : -1;
 }
 
 /** The ordinals that a set wants, in ascending order. */

@@ -75,7 +75,7 @@ function ofReplicaSet(sync: Sync<ReplicaSet>, request: ApiRequest, { wall }: Mom
   const first = conditionOf(sync.owner.status?.conditions, "ReplicaFailure")?.reason;
   const right = first ?? (creates ? "FailedCreate" : "FailedDelete");
   if (hasFailed && reason !== right)
-    return `it has the wrong ${describeMismatch("reason of ReplicaFailure", right, reason)}`;
+    return `it has the wrong ${describeMismatch("reason of ReplicaFailure", right, reason)}; the reason must name the kind of request that failed first`;
   return wrongCount(status, replicaSetCounts(sync.owner, membersIn(sync, "pods"), wall));
 }
 
@@ -137,16 +137,20 @@ function ofStatefulSet(sync: Sync<StatefulSet>, request: ApiRequest, { wall }: M
   const wrong = wrongCount(status, { ...statefulSetCounts(set, pods, wall), updatedReplicas: having(update) });
   if (wrong !== null) return wrong;
   if (status.updateRevision !== update?.metadata.name)
-    return `it has the wrong ${describeMismatch("status.updateRevision", update?.metadata.name, status.updateRevision)}`;
+    return `it has the wrong ${describeMismatch("status.updateRevision", update?.metadata.name, status.updateRevision)}; the field must name the revision of the set's template`;
   const before = revisionsIn(sync).find(({ metadata }) => metadata.name === set.status?.currentRevision) ?? update;
   const isAll = (number = 0) => number === sizeOf(set);
-  const mayBeDone =
-    set.spec.updateStrategy?.type !== "OnDelete" &&
-    [status.replicas, status.updatedReplicas, status.readyReplicas].every(isAll);
-  const isDone = mayBeDone && (isAll(status.availableReplicas) || status.currentRevision === status.updateRevision);
+  const mayBeDone = [status.replicas, status.updatedReplicas, status.readyReplicas].every(isAll);
+  // `workloads/updates-end-available` judges the two cases in which Kubernetes 1.36 reports the end at the wrong time.
+  const mustBeDone = isAll(status.availableReplicas) && set.spec.updateStrategy?.type !== "OnDelete";
+  const isDone = mayBeDone && (mustBeDone || status.currentRevision === status.updateRevision);
   const current = isDone ? update : before;
-  if (status.currentRevision !== current?.metadata.name)
-    return `it has the wrong ${describeMismatch("status.currentRevision", current?.metadata.name, status.currentRevision)}`;
+  if (status.currentRevision !== current?.metadata.name) {
+    const rule = isDone
+      ? "an update is done when all pods are updated and available"
+      : "the current revision stays until all pods are updated and ready";
+    return `it has the wrong ${describeMismatch("status.currentRevision", current?.metadata.name, status.currentRevision)}; ${rule}`;
+  }
   // Pods that this sync replaces are subtracted (stateful_set_control.go, updateStatefulSet).
   const { currentReplicas = 0 } = status;
   const mayUpdate = pods.some((pod) => !hasRevision(set, pod, update)) && currentReplicas < having(current);

@@ -25,13 +25,14 @@ test.each(["replicaset", "deployment", "statefulset", "daemonset"])(
   },
 );
 
-test("a Deployment may drop a failed scale-down of a rolling update, but no other scaling", () => {
-  const dropped = (version: number, spec = {}) =>
+test("a Deployment may drop a conflict in the scale-down of a rolling update, but no other failure to scale", () => {
+  const dropped = (version: number, spec = {}, code = 409, reason = "Conflict") =>
     new SyncStory(failedSyncsAreRetried, "deployment", "default/web")
       .sees(web("Deployment", spec), webSet(1, 2), webSet(2, 2))
       .sends({ verb: "update", resource: "replicasets", object: webSet(version, 1) })
-      .refused(409, "Conflict", "forgets").violated;
+      .refused(code, reason, "forgets").violated;
   expect(dropped(1)).toBeNull();
+  expect(dropped(1, {}, 500, "InternalError")).toMatch(/failed to update replicasets/);
   expect(dropped(2)).toMatch(/failed to update replicasets/);
   expect(dropped(1, { paused: true })).toMatch(/failed to update replicasets/);
   expect(dropped(1, { strategy: { type: "Recreate" } })).toMatch(/failed to update replicasets/);

@@ -53,8 +53,10 @@ function mayDrop(sync: Sync, failed: Exchange): boolean {
   // A StatefulSet reads its cache again after a conflict, and may then have nothing to write (RetryOnConflict).
   if (controller === "statefulset")
     return request.verb === "update" && request.resource !== "statefulsets" && failsWith(failed, "Conflict");
-  // A Deployment has a limit of retries (deployment_controller.go, maxRetries).
-  return controller === "deployment" && (isRetry || scalesDownInRollout(sync as Sync<Deployment>, request));
+  if (controller !== "deployment") return false;
+  // A Deployment has a limit of retries (deployment_controller.go, maxRetries). After a conflict, the newer version of the
+  // ReplicaSet queues it again.
+  return isRetry || (failsWith(failed, "Conflict") && scalesDownInRollout(sync as Sync<Deployment>, request));
 }
 
 /** Whether a request has failed for a reason that may be temporary. */

@@ -56,6 +56,12 @@ function outdatedAfterFailure(jobSync: JobSync): string | null {
   return isExcused ? null : violationOf(jobSync, jobSync.facts.job);
 }
 
+const COUNTED_PODS = {
+  active: "the pending and running pods that are not being deleted",
+  ready: "the active pods that are ready",
+  terminating: "the pods that are being deleted and have not ended",
+};
+
 function violationOfPods(jobSync: JobSync, { status = {} }: Job): string | null {
   const { sync, facts } = jobSync;
   const left = facts.active.filter((pod) => !wasRemoved(jobSync, pod));
@@ -66,13 +72,10 @@ function violationOfPods(jobSync: JobSync, { status = {} }: Job): string | null 
     ready: left.filter(isReady).length,
     terminating: facts.terminating.length + facts.active.length - left.length,
   };
-  // Until its next sync, the real controller does not count a pod as ready that it has failed to delete.
-  const isSpared = (pod: Pod) => !sync.sent.some((one) => podDeleted(facts, one) === pod);
-  if ((status.ready ?? 0) === left.filter(isSpared).filter(isReady).length) right.ready = status.ready ?? 0;
   const wrong = (["active", "ready", "terminating"] as const).find((field) => (status[field] ?? 0) !== right[field]);
   return wrong === undefined
     ? null
-    : `the wrong ${describeMismatch(`status.${wrong}`, right[wrong], status[wrong] ?? 0)}`;
+    : `the wrong ${describeMismatch(`status.${wrong}`, right[wrong], status[wrong] ?? 0)}; the field must count ${COUNTED_PODS[wrong]}`;
 }
 
 /**

@@ -11,6 +11,7 @@ const DAEMON = "daemon/daemon_controller";
 const JOB = "job/job_controller";
 const STATEFULSET = "statefulset/stateful_set";
 const CONTROL = "statefulset/stateful_set_control";
+const UTILS = "statefulset/stateful_set_utils";
 
 const COLLECTOR = "garbagecollector/garbagecollector";
 const GRAPH = "garbagecollector/graph_builder";
@@ -153,6 +154,7 @@ const FIXES: RealSource["fixes"] = {
     and(DAEMON, "len(daemonPodsRunning) == 0 && shouldRun", "!waitsForBackoff(daemonPods, podsToDelete)"),
   ],
   "kubernetes-125568": [and(DEPLOYMENT, "if scalingEvent", "!recreatesSeveralSets(d, rsList)")],
+  "kubernetes-128798": [after(DEPLOYMENT, "numPods += len(podList)", "numPods -= endedPodsIn(podList)")],
   "kubernetes-131917": [
     after(JOB, "jm.finishedJobExpectations.Delete(jobObj.UID)", "jm.forgetExpectations(logger, jobObj)"),
     before(
@@ -161,9 +163,7 @@ const FIXES: RealSource["fixes"] = {
       "if oldJob.UID != curJob.UID { jm.forgetExpectations(logger, oldJob) }",
     ),
   ],
-  "kubernetes-136831": [
-    and("statefulset/stateful_set_utils", "status.Replicas == *set.Spec.Replicas", "!isCompleteTooSoon(status)"),
-  ],
+  "kubernetes-136831": [and(UTILS, "status.Replicas == *set.Spec.Replicas", "!isCompleteTooSoon(status)")],
   "kubernetes-137409": [
     first(
       CONTROL,
@@ -171,11 +171,49 @@ const FIXES: RealSource["fixes"] = {
       "if pod := brokenPodOf(replicas, updateMin, updateRevision); pod != nil { return &status, ssc.replaceBrokenPod(set, pod, &status) }",
     ),
   ],
+  "kubernetes-141057": [
+    first(
+      CONTROL,
+      "runForAll(replicas, processReplicaFn, monotonic); shouldExit || err != nil",
+      "ssc.scaleDownAnyway(ctx, set, updateSet, condemned, now)",
+    ),
+  ],
+  "kubernetes-141094": [and(UTILS, "return getParentName(pod) == set.Name", "!hasPaddedOrdinal(set, pod)")],
+  "kubernetes-142650": [
+    replacing(
+      "deployment/rolling",
+      "rsList []*apps.ReplicaSet) error {",
+      "rsList []*apps.ReplicaSet) (result error) { defer reportScaleDown(d, &result);",
+    ),
+    {
+      ...after(
+        "deployment/rolling",
+        "dc.scaleReplicaSet(ctx, targetRS, newReplicasCount, deployment, false)",
+        "noteScaleDown(deployment, err)",
+      ),
+      places: 2,
+    },
+  ],
+  "kubernetes-142922": [
+    first(
+      JOB,
+      "DeletePod(ctx, job.Namespace, pod.Name, job); err != nil && !apierrors.IsNotFound(err)",
+      "if podutil.IsPodReady(pod) && staysReady(err) { atomic.AddInt32(&deletedReady, -1) }",
+    ),
+    after(JOB, "failDelete(pod, err)", "if staysReady(err) { return }"),
+  ],
   "kubernetes-26120": [
     replacing(
       COLLECTOR,
       "gc.orphanDependents(logger, owner.identity, dependents)",
       "gc.orphanUnseen(owner.identity, func(all []*node) error { return gc.orphanDependents(logger, owner.identity, all) }, dependents)",
+    ),
+  ],
+  "kubernetes-73492": [
+    first(
+      UTILS,
+      "completeRollingUpdate(set *apps.StatefulSet, status *apps.StatefulSetStatus)",
+      "completeOnDelete(set, status)",
     ),
   ],
   "owner-replaced-during-a-relist": [
@@ -218,9 +256,7 @@ const FIXES: RealSource["fixes"] = {
   "statefulset-waits-for-a-gone-claim": [
     after(STATEFULSET, "ssc.setLister = setInformer.Lister()", "ssc.watchDeletedClaims(pvcInformer.Informer())"),
   ],
-  "surplus-pod-and-its-claim-wait": [
-    wrapping("statefulset/stateful_set_utils", "metav1.NewControllerRef(owner, gvk)", "withoutBlockingPods"),
-  ],
+  "surplus-pod-and-its-claim-wait": [wrapping(UTILS, "metav1.NewControllerRef(owner, gvk)", "withoutBlockingPods")],
   "suspended-job-cannot-finish": [
     after(JOB, "finishedCond := jobCtx.finishedCondition", "ensureStartTime(&job.Status, finishedCond)"),
   ],

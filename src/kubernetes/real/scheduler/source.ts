@@ -2,7 +2,9 @@
 import { editsBelow, type RealSource } from "../build/source.ts";
 
 const ROOT = "pkg/scheduler";
-const { replacing, before, after, first } = editsBelow(ROOT);
+const { replacing, before, after, and, first } = editsBelow(ROOT);
+
+const PREEMPTION = "framework/plugins/defaultpreemption/default_preemption";
 
 const PLUGINS = [
   "defaultbinder",
@@ -66,11 +68,25 @@ export const SCHEDULER_SOURCE: RealSource = {
         "sumImageScores(withCurrentCounts(nodeInfo, nodeInfos), pod, totalNumNodes)",
       ),
     ],
+    "kubernetes-138951": [
+      replacing(
+        "framework/plugins/imagelocality/image_locality",
+        "calculatePriority(imageScores, ",
+        "calculatePriority(imageScores, imageVolumesOf(pod)+",
+      ),
+    ],
     "kubernetes-141255": [
       first(
         "eventhandlers",
         "updatePod(oldObj, newObj interface{})",
         "if sched.splitsReplacement(oldObj, newObj) { return }",
+      ),
+    ],
+    "kubernetes-141340": [
+      first(
+        "framework/plugins/podtopologyspread/common",
+        "selector labels.Selector, ns string) int",
+        "selector = countingAllIfEmpty(selector)",
       ),
     ],
     "kubernetes-141526": [
@@ -87,6 +103,10 @@ export const SCHEDULER_SOURCE: RealSource = {
         "if result == metrics.GoroutineResultError",
         "if result == metrics.GoroutineResultError || activatesAfterSuccess()",
       ),
+    ],
+    "kubernetes-141785": [
+      replacing(PREEMPTION, "if len(pod.Labels) != 0", "if len(pod.Labels) != 0 || followsEverySelector()"),
+      and(PREEMPTION, "if selector.Empty()", "!followsEverySelector()"),
     ],
     "nominated-pod-loses-its-claim": [
       after(
@@ -113,7 +133,7 @@ export const SCHEDULER_SOURCE: RealSource = {
       replacing(
         "framework/plugins/podtopologyspread/filtering",
         "!constraint.Selector.Matches(podLabelSet)",
-        "!constraint.Selector.Matches(podLabelSet) || isNeverCounted(updatedPod, constraint.Selector)",
+        "!constraint.Selector.Matches(podLabelSet) || isNeverCounted(updatedPod)",
       ),
     ],
     "score-ignores-pod-level-requests": [
