@@ -25,5 +25,6 @@ phases: { chaosMs: 20000, settleMs: 90000 }
 
 expect:
   verdict: violated
+  excused: true
   property: workloads/statefulsets-converge
   finding: kubernetes-141057
