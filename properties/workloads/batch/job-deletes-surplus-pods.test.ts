@@ -34,3 +34,17 @@ test("of two ready pods, the one that got ready later goes first", () => {
   expect(deleted(late)).toBeNull();
   expect(deleted(early)).toMatch(/keeps late/);
 });
+
+test("the surplus pods may be deleted in any order", () => {
+  const ready = jobPodOf("c", {
+    status: { conditions: [{ type: "Ready", status: "True", lastTransitionTime: "2026-01-01T00:00:00Z" }] },
+  });
+  const first = (pod: typeof ready) =>
+    story()
+      .sees(jobOf({ parallelism: 1 }), running, pending, ready)
+      .untracks(pod)
+      .told(pod)
+      .deletes(pod).violated;
+  expect(first(running)).toBeNull();
+  expect(first(ready)).toMatch(/which is less advanced/);
+});

@@ -42,8 +42,11 @@ function whyNeeded({ sync, facts }: JobSync, pod: Pod): string | null {
   const hasTwin = left.some((one) => facts.indexOf(one) === index && !isBehind(one, pod));
   if (facts.isIndexed && (index === null || hasTwin)) return null;
   if (left.length < facts.wanted) return `and leaves ${left.length} active pods, but the Job wants ${facts.wanted}`;
-  const behind = left.find((one) => isBehind(one, pod));
-  return behind === undefined ? null : `and keeps ${behind.metadata.name}, which is less advanced`;
+  const behind = left.filter((one) => isBehind(one, pod));
+  // The real controller sends its deletions in any order, so less advanced pods may follow in this sync.
+  const mayFollow = Math.min(left.length - facts.wanted, burst - (facts.active.length - left.length));
+  if (behind.length <= Math.max(0, mayFollow)) return null;
+  return `and keeps ${behind[0]!.metadata.name}, which is less advanced`;
 }
 
 function isBehind(one: Pod, two: Pod): boolean {
