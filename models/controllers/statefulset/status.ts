@@ -60,16 +60,12 @@ export function isInconsistent({ status: old }: StatefulSet, status: StatefulSet
 }
 
 /**
- * Returns the status in the form in which it is written: with the set's existing conditions, and without counters that
- * are 0, except `replicas` and `collisionCount`.
+ * Returns the status in the form in which it is written: without counters that are 0, except `replicas` and
+ * `collisionCount`. It replaces the whole status, including any conditions (stateful_set_status_updater.go).
  */
-export function written(set: StatefulSet, status: StatefulSetStatus): StatefulSetStatus {
+export function written(status: StatefulSetStatus): StatefulSetStatus {
   const kept = Object.entries(status).filter(
     ([name, value]) => value !== 0 || name === "replicas" || name === "collisionCount",
   );
-  const { conditions } = set.status ?? {};
-  return {
-    ...(Object.fromEntries(kept) as unknown as StatefulSetStatus),
-    ...(conditions === undefined ? {} : { conditions }),
-  };
+  return Object.fromEntries(kept) as unknown as StatefulSetStatus;
 }

@@ -270,7 +270,7 @@ function writeStatus(
   if (!isInconsistent(set, status)) return truncate(turn, sight, error, status);
   if (status.currentRevision !== set.status?.currentRevision && set.status?.currentRevision !== undefined)
     turn.note(note.updateComplete);
-  const request = updateRequest({ ...set, status: written(set, status) } as StatefulSet, "status");
+  const request = updateRequest({ ...set, status: written(status) } as StatefulSet, "status");
   return { kind: "call", request, task: { kind: "status", sight, status, error } };
 }
 
