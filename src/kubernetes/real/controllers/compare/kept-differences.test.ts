@@ -63,6 +63,8 @@ test("a claim that is being deleted explains a sync only if its pod has not star
   expect(nameOf(SET, { before: caches(going) })).toMatch("past a claim that is being deleted");
   expect(nameOf(SET, { before: caches(going, running) })).toBeUndefined();
   expect(nameOf(SET, { before: caches(going), real: [DELETE] })).toBeUndefined();
+  const truncation = deleteRequest("controllerrevisions", "default", "db-r1");
+  expect(nameOf(SET, { before: caches(going), real: [truncation] })).toMatch("past a claim that is being deleted");
 });
 
 test("an adoption explains the sync of a DaemonSet, unless only one of the two makes an adoption that was due", () => {

@@ -56,6 +56,9 @@ export interface KeptDifference {
 
 const CLAIMS = "persistentvolumeclaims";
 
+/** The writes with which a StatefulSet's sync ends, even after an error. */
+const AT_THE_END = ["update statefulsets/status", "delete controllerrevisions"];
+
 const KEPT_DIFFERENCES: readonly KeptDifference[] = [
   {
     controller: "statefulset",
@@ -72,8 +75,9 @@ const KEPT_DIFFERENCES: readonly KeptDifference[] = [
   {
     controller: "statefulset",
     name: "a StatefulSet goes on past a claim that is being deleted",
+    // The model's further requests get no answer, so it does not come to the end of its sync.
     explains: ({ owner, before, real }) =>
-      real.every((write) => write.resource === CLAIMS || kindOf(write) === "update statefulsets/status") &&
+      real.every((write) => write.resource === CLAIMS || AT_THE_END.includes(kindOf(write))) &&
       needsDeletedClaim(owner as StatefulSet, before),
   },
   {

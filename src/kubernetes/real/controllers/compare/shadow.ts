@@ -60,6 +60,14 @@ function isOfOtherQueue(key: string): boolean {
   return key.includes(":");
 }
 
+/** Whether two lists have the same patches of pods, apart from the names of those pods. */
+function patchOtherPods(real: readonly Write[], model: readonly Write[]): boolean {
+  const isAlike = (one: Write, other: Write) =>
+    [one, other].every(({ request }) => kindOf(request) === "patch pods") &&
+    differencesOf(new Map(one.fields).set("name", ""), new Map(other.fields).set("name", "")).length === 0;
+  return real.length === model.length && real.every((write, at) => isAlike(write, model[at]!));
+}
+
 /** The turn of a model that waits until its caches show its own writes. */
 type Waiting = Parameters<typeof wrote>[0];
 
@@ -239,6 +247,8 @@ export class Shadow implements ControllerTurn {
     // Among equal pods, the real controller chooses by UID or in the order of a Go map. Other properties judge that.
     const pods = (writes: readonly Write[]) => writes.filter(({ request }) => kindOf(request) === "delete pods").length;
     if (pods(real) > 0 && pods(real) === pods(model)) return { kind: "skipped" };
+    // It also patches pods in the order of a Go map, so a failure may end the sync at another pod.
+    if (failed.length > 0 && patchOtherPods(real, model)) return { kind: "skipped" };
     const difference = this.#keptDifferenceOf(sync, real, model);
     if (difference !== undefined) return { kind: "kept", difference };
     const [first] = real;
