@@ -5,6 +5,7 @@ import { join } from "node:path";
 import process from "node:process";
 import { afterAll, beforeEach, expect, test } from "vitest";
 import { runScenario } from "../../engine/harness/run/run.ts";
+import { SUITES } from "../../entries/built-in-suites.ts";
 import { findingsForWorkers, loadFindings } from "../../runner/bugs/known-findings.ts";
 import { PatchedSuites } from "../../runner/loader/patched-suites.ts";
 import { realComponentsFor } from "../../runner/loader/real-components.ts";
@@ -35,7 +36,9 @@ beforeEach(({ skip }) => {
 async function attributeFirstViolation(name: string, id: string, seeds: number, file?: string) {
   const suite = await patched.suite(name);
   const findings = loadFindings([suite]);
-  const { scenario } = loadScenario([suite], file ?? findings.find((one) => one.id === id)!.finding.scenario!);
+  const path = file ?? findings.find((one) => one.id === id)!.finding.scenario!;
+  // A scenario of the models may expect properties that the real suite does not have.
+  const { scenario } = loadScenario(path.startsWith("scenarios/real/") ? [suite] : SUITES, path);
   const attributor = new ViolationAttributor(patched, suite.name, findingsForWorkers(findings), null);
   for (let seed = scenario.seed; seed < scenario.seed + seeds; seed++) {
     const { verdict } = runScenario(suite, { ...scenario, seed });

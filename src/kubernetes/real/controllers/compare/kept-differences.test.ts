@@ -62,9 +62,13 @@ test("a claim that is being deleted explains a sync only if its pod has not star
   const running = { ...objectOf("Pod", "db-0", { labels: { app: "db" } }), status: { phase: "Running" } };
   expect(nameOf(SET, { before: caches(going) })).toMatch("past a claim that is being deleted");
   expect(nameOf(SET, { before: caches(going, running) })).toBeUndefined();
-  expect(nameOf(SET, { before: caches(going), real: [DELETE] })).toBeUndefined();
-  const truncation = deleteRequest("controllerrevisions", "default", "db-r1");
-  expect(nameOf(SET, { before: caches(going), real: [truncation] })).toMatch("past a claim that is being deleted");
+  expect(nameOf(SET, { before: caches(going), real: [DELETE], model: [] })).toBeUndefined();
+  const model = [deleteRequest("pods", "default", "db-2")];
+  expect(nameOf(SET, { before: caches(going), real: [DELETE], model })).toMatch("past a claim that is being deleted");
+  const ownerReferences = [
+    { apiVersion: "apps/v1", kind: "StatefulSet", name: "other", uid: "other", controller: true },
+  ];
+  expect(nameOf(SET, { before: caches(going, withMeta(running, { ownerReferences })) })).toMatch("past a claim");
 });
 
 test("an adoption explains the sync of a DaemonSet, unless only one of the two makes an adoption that was due", () => {

@@ -11,7 +11,7 @@ import { mapGet, type Note } from "../../../../../models/kernel/index.ts";
 import type { ApiRequest, ApiResponse, ResourceName } from "../../../../../models/machinery/api.ts";
 import type { View } from "../../../../../models/machinery/client/view.ts";
 import type { DaemonSet, Job, KubeObject, Pod, StatefulSet } from "../../../../../models/machinery/kinds/index.ts";
-import { isDeleting, keyOf } from "../../../../../models/machinery/meta.ts";
+import { controllerOf, isDeleting, keyOf } from "../../../../../models/machinery/meta.ts";
 import { matchesLabels, selectorOf } from "../../../../../models/machinery/selectors.ts";
 import { isAlreadyExists, isConflict, isSuccess } from "../../../../../models/machinery/status.ts";
 import { kindOf, nameIn } from "./writes.ts";
@@ -56,9 +56,6 @@ export interface KeptDifference {
 
 const CLAIMS = "persistentvolumeclaims";
 
-/** The writes with which a StatefulSet's sync ends, even after an error. */
-const AT_THE_END = ["update statefulsets/status", "delete controllerrevisions"];
-
 const KEPT_DIFFERENCES: readonly KeptDifference[] = [
   {
     controller: "statefulset",
@@ -75,9 +72,10 @@ const KEPT_DIFFERENCES: readonly KeptDifference[] = [
   {
     controller: "statefulset",
     name: "a StatefulSet goes on past a claim that is being deleted",
-    // The model's further requests get no answer, so it does not come to the end of its sync.
-    explains: ({ owner, before, real }) =>
-      real.every((write) => write.resource === CLAIMS || AT_THE_END.includes(kindOf(write))) &&
+    // A further write of the model gets no answer, so the model never comes to the later writes of the real sync.
+    explains: ({ owner, before, real, model }) =>
+      (model.length > 0 ||
+        real.every((write) => write.resource === CLAIMS || kindOf(write) === "update statefulsets/status")) &&
       needsDeletedClaim(owner as StatefulSet, before),
   },
   {
@@ -142,7 +140,8 @@ function needsDeletedClaim(set: StatefulSet, caches: Caches): boolean {
   const ordinals = Array.from({ length: replicasOf(set) }, (_, at) => startOf(set) + at);
   return ordinals.some((ordinal) => {
     const pod = caches<Pod>("pods").get(set.metadata.namespace ?? "", podNameOf(set, ordinal));
-    const isMember = pod !== null && matchesLabels(selectorOf(set.spec.selector), pod.metadata.labels);
+    const isOwn = pod !== null && (controllerOf(pod) ?? set.metadata).uid === set.metadata.uid;
+    const isMember = isOwn && matchesLabels(selectorOf(set.spec.selector), pod.metadata.labels);
     if (isMember && pod.status?.phase !== "Pending") return false;
     return claimsOf(set, ordinal).some((claim) => isDeleting(caches(CLAIMS).byKey(keyOf(claim)) ?? claim));
   });

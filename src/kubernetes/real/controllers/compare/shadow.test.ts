@@ -64,7 +64,7 @@ test("a sync is skipped after a failure among parallel requests, and after anoth
   expect(compare([remove("a")], [remove("b")])).toEqual({ kind: "skipped" });
 });
 
-test("a sync is skipped if a failure has ended it at the same patch of another pod", () => {
+test("a sync is skipped if a failure has ended it at the same patch of another object", () => {
   const label = (name: string, app: string) => patchRequest("pods", "default", name, { metadata: { labels: { app } } });
   expect(compare([label("a", "x")], [label("b", "x")], [REFUSED]).kind).toBe("skipped");
   expect(compare([label("a", "x")], [label("b", "y")], [REFUSED]).kind).toBe("different");

@@ -60,12 +60,11 @@ function isOfOtherQueue(key: string): boolean {
   return key.includes(":");
 }
 
-/** Whether two lists have the same patches of pods, apart from the names of those pods. */
-function patchOtherPods(real: readonly Write[], model: readonly Write[]): boolean {
-  const isAlike = (one: Write, other: Write) =>
-    [one, other].every(({ request }) => kindOf(request) === "patch pods") &&
-    differencesOf(new Map(one.fields).set("name", ""), new Map(other.fields).set("name", "")).length === 0;
-  return real.length === model.length && real.every((write, at) => isAlike(write, model[at]!));
+/** Whether two writes are the same patch, apart from the names of their objects. */
+function isSamePatch(one: Write, other: Write): boolean {
+  const [ofOne, ofOther] = [one, other].map(({ fields }) => new Map(fields).set("name", ""));
+  const isAlike = one.request.verb === "patch" && kindOf(one.request) === kindOf(other.request);
+  return isAlike && differencesOf(ofOne!, ofOther!).length === 0;
 }
 
 /** The turn of a model that waits until its caches show its own writes. */
@@ -247,8 +246,9 @@ export class Shadow implements ControllerTurn {
     // Among equal pods, the real controller chooses by UID or in the order of a Go map. Other properties judge that.
     const pods = (writes: readonly Write[]) => writes.filter(({ request }) => kindOf(request) === "delete pods").length;
     if (pods(real) > 0 && pods(real) === pods(model)) return { kind: "skipped" };
-    // It also patches pods in the order of a Go map, so a failure may end the sync at another pod.
-    if (failed.length > 0 && patchOtherPods(real, model)) return { kind: "skipped" };
+    // It also adopts and relabels objects in the order of a Go map, so a failure may end the sync at another object.
+    if (failed.some(({ request }) => [...real, ...model].every((write) => isSamePatch(write, described(request)))))
+      return { kind: "skipped" };
     const difference = this.#keptDifferenceOf(sync, real, model);
     if (difference !== undefined) return { kind: "kept", difference };
     const [first] = real;
