@@ -17,10 +17,10 @@ edits:
     find: |2
           return actNext(turn, { ...task, actions: despiteFailure(action!, response, actions), status, error });
     replace: |2
-          const { ordinals, replicas = 1 } = task.sight.set.spec;
+          const { ordinals, replicas = 1, podManagementPolicy } = task.sight.set.spec;
           const isSurplus = (one: Action) => {
             const at = ordinalOf(("pod" in one ? one.pod : one.claim).metadata.name) - (ordinals?.start ?? 0);
             return at < 0 || at >= replicas;
           };
-          const surplus = isSurplus(action!) ? [] : actions.filter(isSurplus);
+          const surplus = podManagementPolicy !== "Parallel" || isSurplus(action!) ? [] : actions.filter(isSurplus);
           return actNext(turn, { ...task, actions: [...despiteFailure(action!, response, actions), ...surplus], status, error });

@@ -60,3 +60,9 @@ test("code that replaces another version of itself has changed, even if a remove
   expect(changesOf(before, { "a.ts": second }).functions).toEqual(["f"]);
   expect(changesOf(before, { "b.ts": second }).functions).toEqual(["f"]);
 });
+
+test("names the modules that only the base imports or re-exports", () => {
+  const before = 'import "a"; import b from "b"; export * from "c"; import "node:fs"; import type { T } from "types";';
+  const { removedImports } = findChangedCode([{ file: "/project/a.ts", before, after: 'import "b";' }], false);
+  expect(removedImports.map(({ specifier }) => specifier)).toEqual(["a", "c"]);
+});

@@ -1,4 +1,5 @@
 /** Finds the functions and values that a change has altered, and instruments those functions. */
+import { isBuiltin } from "node:module";
 import { pathToFileURL } from "node:url";
 import { RECORDER_GLOBAL } from "../../engine/harness/change/step-comparer.ts";
 import { groupBy } from "../../engine/simulator/collections.ts";
@@ -24,7 +25,7 @@ export interface ChangedCode {
   readonly instrumented: Readonly<Record<string, string>>;
   /** The base's sources by their URLs. Their loops are limited, because they get states that the base never had. */
   readonly base: Readonly<Record<string, string>>;
-  /** The modules that a file imports only at the base. */
+  /** The modules that a file imports only at the base, apart from Node's own. */
   readonly removedImports: readonly { readonly file: string; readonly specifier: string }[];
 }
 
@@ -35,7 +36,7 @@ interface ParsedFile extends ChangedFile {
 
 const RECORDER = `globalThis.${RECORDER_GLOBAL}`;
 const END_LOOP = 'throw new Error("a loop of the base does not end");';
-const NO_UNITS: CodeUnits = { functions: [], values: [] };
+const NO_UNITS: CodeUnits = { functions: [], values: [], imports: [] };
 
 /**
  * Compares the two versions of some files. Code that has only moved, also to another of the files, has not changed.
@@ -69,8 +70,8 @@ export function findChangedCode(files: readonly ChangedFile[], marksFiles: boole
 }
 
 function removedImportsOf({ file, old, present }: ParsedFile): ChangedCode["removedImports"] {
-  const kept = new Set(present.values.map(({ from }) => from));
-  return old.values.flatMap(({ from }) => (from === undefined || kept.has(from) ? [] : { file, specifier: from }));
+  const removed = old.imports.filter((specifier) => !isBuiltin(specifier) && !present.imports.includes(specifier));
+  return removed.map((specifier) => ({ file, specifier }));
 }
 
 /** Returns a test of a unit, which gets the base's units of its file. In doubt, a unit has changed. */

@@ -21,13 +21,13 @@ export interface ValueUnit extends CodeUnit {
   readonly isDeclaration: boolean;
   /** For an imported name: its name in the other module. */
   readonly imported?: string;
-  /** For an imported name: the specifier of the other module. */
-  readonly from?: string;
 }
 
 export interface CodeUnits {
   readonly functions: readonly FunctionUnit[];
   readonly values: readonly ValueUnit[];
+  /** The specifiers of the modules that the file imports or re-exports. */
+  readonly imports: readonly string[];
 }
 
 const IGNORED_FIELDS = new Set([
@@ -41,7 +41,7 @@ const TYPE_DECLARATIONS = /^TS(?:InterfaceDeclaration|TypeAliasDeclaration|Decla
 export function codeUnitsOf(path: string, source: string): CodeUnits {
   if (path.endsWith(".json")) {
     const outline = JSON.stringify(JSON.parse(source));
-    return { functions: [], values: [{ name: "the data", line: 1, outline, isDeclaration: true }] };
+    return { functions: [], values: [{ name: "the data", line: 1, outline, isDeclaration: true }], imports: [] };
   }
   const { program } = parseSource(path, source);
   const found = new Map<SyntaxNode, { readonly name: string; readonly nodes: SyntaxNode[] }>();
@@ -72,6 +72,7 @@ export function codeUnitsOf(path: string, source: string): CodeUnits {
   return {
     functions: [...found].map(([node, unit]) => ({ ...unit, line: lineOf(node), outline: outlineOf(node, true) })),
     values: statements.flatMap((statement) => valuesOf(statement, (node) => outlineOf(node, false))),
+    imports: statements.flatMap(({ source }) => (source ? String(source.value) : [])),
   };
 }
 
@@ -96,7 +97,6 @@ function valuesOf(statement: SyntaxNode, outlineOf: (node: SyntaxNode) => string
         outline: `${outlineOf(one)} from ${node.source!.value}`,
         isDeclaration: true,
         imported: one.imported?.name ?? one.local.name!,
-        from: String(node.source!.value),
       }));
   return (node.type === "VariableDeclaration" ? node.declarations : [node]).map((one) => {
     const name = nameOf(one);

@@ -62,9 +62,10 @@ test("a claim that is being deleted explains a sync only if its pod has not star
   const running = { ...objectOf("Pod", "db-0", { labels: { app: "db" } }), status: { phase: "Running" } };
   expect(nameOf(SET, { before: caches(going) })).toMatch("past a claim that is being deleted");
   expect(nameOf(SET, { before: caches(going, running) })).toBeUndefined();
-  expect(nameOf(SET, { before: caches(going), real: [DELETE], model: [] })).toBeUndefined();
-  const model = [deleteRequest("pods", "default", "db-2")];
-  expect(nameOf(SET, { before: caches(going), real: [DELETE], model })).toMatch("past a claim that is being deleted");
+  expect(nameOf(SET, { before: caches(going), real: [DELETE] })).toBeUndefined();
+  expect(nameOf(SET, { before: caches(going), real: [DELETE], isUnanswered: true })).toMatch(
+    "past a claim that is being deleted",
+  );
   const ownerReferences = [
     { apiVersion: "apps/v1", kind: "StatefulSet", name: "other", uid: "other", controller: true },
   ];

@@ -39,6 +39,8 @@ export interface DifferentSync {
   readonly calls: readonly Call[];
   /** The rules that the model has applied, each with its state at that time. */
   readonly notes: ReadonlyMap<Note, unknown>;
+  /** Whether the model has stopped at a request that the real controller has not made, and that so has no answer. */
+  readonly isUnanswered: boolean;
   /** The writes that only the real controller has made, and those that only the model has made. */
   readonly real: readonly ApiRequest[];
   readonly model: readonly ApiRequest[];
@@ -72,9 +74,9 @@ const KEPT_DIFFERENCES: readonly KeptDifference[] = [
   {
     controller: "statefulset",
     name: "a StatefulSet goes on past a claim that is being deleted",
-    // A further write of the model gets no answer, so the model never comes to the later writes of the real sync.
-    explains: ({ owner, before, real, model }) =>
-      (model.length > 0 ||
+    // The model stops at its first unanswered write, so it lacks the real sync's later writes.
+    explains: ({ owner, before, real, isUnanswered }) =>
+      (isUnanswered ||
         real.every((write) => write.resource === CLAIMS || kindOf(write) === "update statefulsets/status")) &&
       needsDeletedClaim(owner as StatefulSet, before),
   },

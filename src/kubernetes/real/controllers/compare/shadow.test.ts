@@ -68,6 +68,7 @@ test("a sync is skipped if a failure has ended it at the same patch of another o
   const label = (name: string, app: string) => patchRequest("pods", "default", name, { metadata: { labels: { app } } });
   expect(compare([label("a", "x")], [label("b", "x")], [REFUSED]).kind).toBe("skipped");
   expect(compare([label("a", "x")], [label("b", "y")], [REFUSED]).kind).toBe("different");
+  expect(compare([], [label("b", "x")], [REFUSED]).kind).toBe("different");
   expect(compare([label("a", "x")], [label("b", "x")]).kind).toBe("different");
 });
 

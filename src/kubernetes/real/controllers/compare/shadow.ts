@@ -247,8 +247,9 @@ export class Shadow implements ControllerTurn {
     const pods = (writes: readonly Write[]) => writes.filter(({ request }) => kindOf(request) === "delete pods").length;
     if (pods(real) > 0 && pods(real) === pods(model)) return { kind: "skipped" };
     // It also adopts and relabels objects in the order of a Go map, so a failure may end the sync at another object.
-    if (failed.some(({ request }) => [...real, ...model].every((write) => isSamePatch(write, described(request)))))
-      return { kind: "skipped" };
+    const endsElsewhere = ({ request, isTaken }: Call) =>
+      isTaken && [...real, ...model].every((write) => isSamePatch(write, described(request)));
+    if (failed.some(endsElsewhere)) return { kind: "skipped" };
     const difference = this.#keptDifferenceOf(sync, real, model);
     if (difference !== undefined) return { kind: "kept", difference };
     const [first] = real;
@@ -265,7 +266,11 @@ export class Shadow implements ControllerTurn {
     return { kind: "different", text: only[0]!, fields: only };
   }
 
-  #keptDifferenceOf({ owner, informers, calls, notes }: Sync, real: readonly Write[], model: readonly Write[]) {
+  #keptDifferenceOf(
+    { owner, informers, calls, notes, outcome }: Sync,
+    real: readonly Write[],
+    model: readonly Write[],
+  ) {
     if (owner === null) return undefined;
     return keptDifferenceOf({
       controller: this.#model.name,
@@ -275,6 +280,7 @@ export class Shadow implements ControllerTurn {
       after: cachesOf(this.#informers),
       calls,
       notes,
+      isUnanswered: outcome.kind === "call",
       real: real.map(({ request }) => request),
       model: model.map(({ request }) => request),
     });
