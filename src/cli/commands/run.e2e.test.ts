@@ -211,13 +211,12 @@ test.each([
     reports.at("slow.mjs"),
     `import { always, defineMachine, simulate } from "seatrial";
     Error.stackTraceLimit = 100;
-    let hasWaited = false;
-    // The first walk lasts until the command has looked at its worker.
+    let timers = 0;
+    // One of the later walks lasts until the command has looked at its worker.
     function waitOnce() {
       const { stack } = new Error();
-      if (hasWaited || !stack.includes("pipeline") || stack.includes("walk-budget")) return;
-      hasWaited = true;
-      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 1500);
+      if (!stack.includes("pipeline") || stack.includes("walk-budget") || ++timers !== 100) return;
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 3000);
     }
     simulate("slow", {
       machine: defineMachine({ state: { n: 0 }, durable: [], start: (turn) => turn.setTimer("tick", 1000), timer: waitOnce }),

@@ -184,8 +184,8 @@ export class CorpusRunner {
       const compared = comparison ? { ...mismatch, comparison: comparison.reason } : mismatch;
       this.#answers.set(entries[i]!, { ...answer, mismatch: compared, isPreexisting });
       if (mismatch === null || isPreexisting) continue;
-      // A campaign that stops at its first violation is about to print it in full.
-      if (!bail) progress.say(describeMismatch(answer, mismatch));
+      // A campaign that stops at its first violation is about to print it in full, but names no place in a search corpus.
+      if (!bail || isInSearchCorpus(entry)) progress.say(describeMismatch(answer, mismatch));
       hasFailed = true;
     }
     return hasFailed;
