@@ -162,7 +162,7 @@ export class CorpusRunner {
 
   /** Returns whether one of the files fails. A file that an interrupt has cut off gets no answer. */
   async #runFiles(entries: readonly CorpusEntry[], onFile: () => void): Promise<boolean> {
-    const { pool, signal, selfCheck, triage, progress, bail } = this.#run;
+    const { pool, signal, selfCheck, triage, progress } = this.#run;
     const answers = await Promise.all(
       entries.map((entry) =>
         unlessAborted(runCorpusEntry(pool, entry, selfCheck), signal)
@@ -184,8 +184,8 @@ export class CorpusRunner {
       const compared = comparison ? { ...mismatch, comparison: comparison.reason } : mismatch;
       this.#answers.set(entries[i]!, { ...answer, mismatch: compared, isPreexisting });
       if (mismatch === null || isPreexisting) continue;
-      // A campaign that stops at its first violation is about to print it in full, but names no place in a search corpus.
-      if (!bail || isInSearchCorpus(entry)) progress.say(describeMismatch(answer, mismatch));
+      // The report says only that a saved scenario is violated, so this line names it.
+      progress.say(describeMismatch(answer, mismatch));
       hasFailed = true;
     }
     return hasFailed;

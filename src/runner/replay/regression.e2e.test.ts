@@ -54,7 +54,7 @@ function keepAsRegression(project: Project, replay: readonly string[], guard: re
   const file = /Saved: (scenarios\/.*\.yaml)/.exec(replayed.stdout)![1]!;
   const guarded = project.seatrial(["run", ...guard]);
   expect(guarded.status).toBe(1);
-  expect(guarded.stderr).toContain(`(${file})`);
+  expect(guarded.stderr).toContain(`in the saved scenario ${file}:`);
   fix();
   rmSync(join(project.path, "reports"), { recursive: true });
   const again = project.seatrial(replay);
