@@ -19,6 +19,7 @@ focus:
   system:
     masters: 1
     nodes: 1
+    nodeOverrides: []
     etcd: stacked
     etcdMembers: 0
     objects:
