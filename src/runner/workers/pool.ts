@@ -1,7 +1,7 @@
 import { AsyncLocalStorage } from "node:async_hooks";
 import process from "node:process";
 import { fileURLToPath } from "node:url";
-import type { MessagePort } from "node:worker_threads";
+import type { MessagePort, Worker } from "node:worker_threads";
 import { Piscina } from "piscina";
 import type { BatchResult } from "../../engine/harness/campaign/campaign.ts";
 import type { Variant } from "../../engine/harness/edits/variant.ts";
@@ -37,6 +37,19 @@ type Answer<Output> =
   | { readonly output: Output; readonly hits?: readonly FileHits[] }
   | { readonly error: string; readonly errorName: string };
 
+const TERMINATION_RETRY_MS = 200;
+
+/**
+ * Repeats the request to end a thread until it has exited. V8 drops such a request if it arrives while the inspector
+ * interrupts the thread, as the detection of endless loops does. The loop would then keep the process alive for ever.
+ */
+function terminateUntilExit(thread: Worker): void {
+  // A thread that has exited has no id.
+  if (thread.threadId < 0) return;
+  const timer = setInterval(() => void thread.terminate(), TERMINATION_RETRY_MS);
+  thread.once("exit", () => clearInterval(timer));
+}
+
 /** Worker threads that perform tasks. */
 export class WorkerPool implements TaskRunner {
   #workers: number;
@@ -69,6 +82,9 @@ export class WorkerPool implements TaskRunner {
     });
     // Ignore errors between tasks: Piscina replaces the dead worker, and nothing is lost.
     this.#piscina.on("error", () => {});
+    this.#piscina.on("workerDestroy", ({ id }) => {
+      for (const thread of this.#piscina.threads) if (thread.threadId === id) terminateUntilExit(thread);
+    });
   }
 
   get workers(): number {
