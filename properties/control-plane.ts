@@ -1,5 +1,6 @@
 import { reading } from "../src/engine/checkers/state-format.ts";
 import { apiServerProperties } from "./apiserver/index.ts";
+import { storeInvariants } from "./apiserver/store-invariants.ts";
 import type { ClusterProperty } from "./cluster/cluster-property.ts";
 import { CLUSTER_STATE } from "./cluster/state-format.ts";
 import { sliceProperties } from "./network/index.ts";
@@ -13,9 +14,10 @@ reading(CLUSTER_STATE, rareSituations);
 
 /**
  * The safety and liveness properties of a control plane and its nodes. If one event violates several, the first in this
- * list is reported: those of API servers, then those of nodes, then those of controllers.
+ * list is reported: those of the store, then those of API servers, nodes and controllers.
  */
 export const controlPlaneProperties: readonly ClusterProperty[] = reading(CLUSTER_STATE, [
+  ...storeInvariants,
   ...apiServerProperties,
   ...nodeProperties,
   ...workloadProperties,

@@ -1,4 +1,5 @@
 import type { ApiResponse } from "../../../models/machinery/api.ts";
+import type { Deployment } from "../../../models/machinery/kinds/index.ts";
 import { keyOfRequest } from "../../cluster/calls.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { clusterLedgerOf } from "../../cluster/ledger.ts";
@@ -100,7 +101,28 @@ const SITUATIONS: readonly Situation[] = [
     },
   },
   watchesSoonBack,
+  {
+    id: "apiserver/sometimes/store-failover-during-a-rollout",
+    source: "Raft 5.4: a new leader of the store must have the changes on which a rollout has already acted",
+    watch(reach, context) {
+      const ledger = clusterLedgerOf(context);
+      let previous: string | null = null;
+      return {
+        concerns: { changes: ["role"], messages: [], notes: [] },
+        onStep({ id }, _before, after) {
+          if (after.kind !== "member" || after.raft.role !== "leader" || id === previous) return;
+          if (previous !== null && ledger.objects<Deployment>("deployments").some(isRollingOut)) reach();
+          previous = id;
+        },
+      };
+    },
+  },
 ];
+
+/** Whether a Deployment still has pods of an old template. */
+function isRollingOut({ status }: Deployment): boolean {
+  return (status?.updatedReplicas ?? 0) < (status?.replicas ?? 0);
+}
 
 function codeOf(response: ApiResponse): number {
   return response.kind === "status" ? response.status.code : 200;

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { ClusterHarness, type Loose, podOf, withMeta } from "../../cluster/testing.ts";
+import { ClusterHarness, type Loose, objectOf, podOf, withMeta } from "../../cluster/testing.ts";
 import { apiServerSituations } from "./index.ts";
 
 type Way = (harness: ClusterHarness) => unknown;
@@ -60,7 +60,14 @@ const WAYS: Readonly<Record<string, readonly [not: Way, reached: Way]>> = {
         .put(podOf("a", { uid: "x" })),
   ],
   "watches-soon-back": [(run) => watchesAgain(run, 0.9, 0.2), (run) => watchesAgain(run, 0.5, 0.4)],
+  "store-failover-during-a-rollout": [(run) => failsOver(run, 2), (run) => failsOver(run, 1)],
 };
+
+/** The store gets a second leader while so many of a Deployment's two pods are updated. */
+function failsOver(run: ClusterHarness, updatedReplicas: number): void {
+  run.put(objectOf("Deployment", "web", { status: { replicas: 2, updatedReplicas } }));
+  for (const id of ["m1", "m2"]) run.step(id, { raft: { role: "leader", application: run.content } });
+}
 
 /** A kubelet's two watches are open again, each after so many seconds. */
 function watchesAgain(run: ClusterHarness, ...seconds: readonly [number, number]): void {

@@ -11,6 +11,7 @@ export const GUARANTEES: Readonly<Record<string, readonly string[]>> = {
     "store/committed-entries-stay",
     "store/durable-acknowledgements",
     "store/acknowledged-writes-survive",
+    "apiserver/acknowledged-changes-survive",
   ],
   "the cluster converges to the desired state": [
     "workloads/end-state-is-desired",

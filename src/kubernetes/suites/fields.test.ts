@@ -31,7 +31,7 @@ const CASES = {
   },
   "control-plane": {
     "member.raft.application": "application",
-    "member.raft.log": "",
+    "member.raft.log": "log",
     "apiServer.caches": "caches",
     "controllerManager.api.informers": "informers",
     "controllerManager.slots": "slots",

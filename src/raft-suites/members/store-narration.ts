@@ -189,12 +189,13 @@ export function weightedForStore<P extends { readonly weight: Weight }>(line: P)
 
 /**
  * Gives a store's trace line the lowest importance (weight), which hides it by default, for use in a Kubernetes
- * cluster's trace. A line about a new leader is returned unchanged.
+ * cluster's trace. A line about a new leader is returned unchanged. A story can still cite the commit of
+ * an entry, but not as `index 5`, which may be the index of a Job's pod.
  */
-export function weightedForCluster<P extends { readonly weight: Weight; readonly about: readonly string[] }>(
-  line: P,
-): P {
-  return line.weight === WEIGHT.turn ? line : { ...line, weight: WEIGHT.plumbing, about: [], facts: [] };
+export function weightedForCluster<P extends Pick<NarratedLine, "weight" | "about" | "facts">>(line: P): P {
+  if (line.weight === WEIGHT.turn) return line;
+  const facts = line.facts?.filter((fact) => fact.startsWith("entry ")) ?? [];
+  return { ...line, weight: WEIGHT.plumbing, about: [], facts };
 }
 
 /**

@@ -11,7 +11,7 @@ import type { StoreMessage } from "../../../../models/store/types.ts";
 import { fieldBits, type ProcessSpec, type ProcessView, type System } from "../../../engine/simulator/system.ts";
 import { CONNECTION_RESET, storeRefusal } from "../../../raft-suites/members/connections.ts";
 import { bypassesDisk } from "../../../raft-suites/members/disk-bypass.ts";
-import { quorumLost } from "../../../raft-suites/members/raft-members.ts";
+import { changedRaftFields, quorumLost, RAFT_FIELDS } from "../../../raft-suites/members/raft-members.ts";
 import { CLUSTER_SECRETS } from "../scenario/scenario-secrets.ts";
 import type { ClusterSpec, SystemSchema } from "../scenario/schema.ts";
 import { redactingReplacer } from "../scenario/secrets.ts";
@@ -135,8 +135,8 @@ function kubeletLost(host: string, lost: ReadonlySet<string>, processes: readonl
 
 /** The fields of states whose changes observers can subscribe to. */
 const FIELDS = [
-  /** The state field of a store (etcd) member that holds its key-value store. */
-  "application",
+  /** Store (etcd) member: the fields of Raft, which must come first. `application` holds its keys and values. */
+  ...RAFT_FIELDS,
   /** API server: its watch caches. */
   "caches",
   /** All API clients: their informers. */
@@ -173,7 +173,7 @@ export function changedFields(before: State, after: State): number {
   if (before === after) return 0;
   switch (after.kind) {
     case "member":
-      return (before as Of<"member">).raft.application === after.raft.application ? 0 : BIT.application;
+      return changedRaftFields((before as Of<"member">).raft, after.raft);
     case "apiServer":
       return (before as Of<"apiServer">).caches === after.caches ? 0 : BIT.caches;
     case "controllerManager": {

@@ -6,6 +6,7 @@ import { NODE_IPAM_NOTES } from "../../../../models/controllers/node-ipam/index.
 import { SERVICE_LB_NOTES } from "../../../../models/controllers/service-lb/index.ts";
 import { DNS_NOTES, TRAFFIC_CLIENT_NOTES } from "../../../../models/network/index.ts";
 import { PROXY_NOTES } from "../../../../models/proxy/index.ts";
+import { storeInvariants } from "../../../../properties/apiserver/store-invariants.ts";
 import { networkProperties } from "../../../../properties/network/index.ts";
 import { standardProfiles } from "../../../engine/generators/profiles.ts";
 import type { ShrinkHints } from "../../../engine/harness/suite/shrink-hooks.ts";
@@ -44,7 +45,7 @@ const wholeClusters: SuiteOf<ClusterTypes, NetworkScenario> = {
       long: { chaosMsMax: 180_000, operationsMax: 40, faultsMax: 20, episodesMax: 12 },
     },
   ),
-  properties: networkProperties,
+  properties: [...storeInvariants, ...networkProperties],
   ...CLUSTER_SUITE_BASE,
   rules: [
     ...PROXY_NOTES,

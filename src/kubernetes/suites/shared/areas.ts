@@ -31,7 +31,8 @@ export interface Area {
   readonly episodes: readonly [EpisodeKind, EpisodeKind, ...EpisodeKind[]];
   readonly nodesMin?: number;
   /**
-   * Whether the area needs several masters. Several masters double the cost of a run, so other areas seldom have them.
+   * Whether the area needs a highly available cluster, with several masters and three members of the store. That more
+   * than doubles the cost of a run, so other areas seldom have one.
    */
   readonly isReplicated?: boolean;
 }
@@ -83,7 +84,7 @@ export const COMMON_AREAS: Readonly<Record<string, Area>> = {
     episodes: ["managerDies", "eventsLost", "cutWatch", "servicesChange"],
   },
   masters: {
-    weight: 2,
+    weight: 3,
     workloads: [SERVING_KINDS],
     features: WATCH_FEATURES,
     episodes: ["masterGoes", "managerDies", "staleServer", "staleCaches", "clocksOff", "operatedDatabase"],

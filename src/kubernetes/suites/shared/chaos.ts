@@ -15,7 +15,13 @@ import type { ClusterOperation } from "../../cluster/scenario/operations.ts";
 import type { ClusterSpec } from "../../cluster/scenario/schema.ts";
 import type { WorkloadPlan } from "../../cluster/scenario/workload-plan.ts";
 import { hostsOf, KUBECTL, type Topology, topologyOf } from "../../cluster/system/process-ids.ts";
-import { type ClusterEpisode, type ClusterEpisodeContext, episodeStart } from "./episode.ts";
+import {
+  type ClusterEpisode,
+  type ClusterEpisodeContext,
+  EMPTY_EPISODE,
+  type EpisodeGenerator,
+  episodeStart,
+} from "./episode.ts";
 import {
   PERTURBATION_KINDS,
   perturbedChange,
@@ -44,6 +50,8 @@ export interface ChaosPlan {
   readonly operations: readonly OperationKind[];
   /** The operations and faults of the run's features. */
   readonly episode?: ClusterEpisode;
+  /** Generates an episode that the run has besides the random ones. */
+  readonly certainEpisode?: EpisodeGenerator;
   /** The operations that features give to single workloads. */
   readonly steps?: readonly WorkloadStep[];
   /** The names of the features that this run enables far more often than the others. */
@@ -101,23 +109,27 @@ export function withFaultsAndOperations(
         .array(episodeIn(context), { maxLength: profile.episodesMax, size: "max" })
         .map((drawn) => (episode === undefined ? drawn : [episode, ...drawn])),
       stayDown: stayDown(context.cast),
+      certain: chaos.certainEpisode?.(context) ?? EMPTY_EPISODE,
     }),
   );
-  return parts.map(({ network, disk, skewMaxUs, workload, perturbed, faults, episodes, stayDown }) => ({
-    suite,
-    seed: 0,
-    schedule: { kind: "timed" },
-    system,
-    network,
-    disk,
-    clock: { driftMax, skewMaxUs },
-    workload: withCleanup([...workload, ...[...perturbed, ...episodes].flatMap((part) => part.workload)], chaosMs),
-    faults: inTimeOrder(
-      [...faults.map(limitClockJump).map(spareKubectl), ...[...perturbed, ...episodes].flatMap((part) => part.faults)],
-      chaosMs,
-    ),
-    phases: { chaosMs, settleMs: pace.settleMs, stayDown },
-  }));
+  return parts.map(({ network, disk, skewMaxUs, workload, perturbed, faults, episodes, stayDown, certain }) => {
+    const groups = [...perturbed, ...episodes, certain];
+    return {
+      suite,
+      seed: 0,
+      schedule: { kind: "timed" },
+      system,
+      network,
+      disk,
+      clock: { driftMax, skewMaxUs },
+      workload: withCleanup([...workload, ...groups.flatMap((part) => part.workload)], chaosMs),
+      faults: inTimeOrder(
+        [...faults.map(limitClockJump).map(spareKubectl), ...groups.flatMap((part) => part.faults)],
+        chaosMs,
+      ),
+      phases: { chaosMs, settleMs: pace.settleMs, stayDown },
+    };
+  });
 }
 
 /** Generates up to `maxLength` changes to the cluster, each a list of operations that starts at a random time. */

@@ -11,6 +11,7 @@ import { WORKLOAD_KINDS, type WorkloadKind, type WorkloadPlan } from "../../clus
 import type { Area } from "./areas.ts";
 import { type ChaosPlan, withFaultsAndOperations, withFeaturesAndChaos } from "./chaos.ts";
 import type { ClusterEpisodeContext } from "./episode.ts";
+import { storeFailovers } from "./episodes/store-failovers.ts";
 import { clusterEpisodeArbitrary, EPISODE_KINDS, type EpisodeKind } from "./episodes.ts";
 import type { FeatureTable } from "./features/feature.ts";
 import { OPERATION_KINDS, SESSIONS, startReplicas } from "./operations.ts";
@@ -30,6 +31,8 @@ interface Swarm extends ChaosPlan {
    * only to runs with shortened timings.
    */
   readonly isQuiet: boolean;
+  /** Whether the store changes its leader during rollouts. */
+  readonly hasFailovers: boolean;
 }
 
 /**
@@ -82,8 +85,8 @@ export function clusterScenario(
 }
 
 /**
- * Generates the size of a cluster. It is mostly small, because every process costs simulation events, and the suite
- * `store` already tests failures of store members.
+ * Generates the size of a cluster. It is mostly small, because every process costs simulation events. An area can ask
+ * for a highly available one.
  */
 const sizes: Arbitrary<ClusterShape> = fc.record({
   masters: weighted([12, 1], [4, 2], [1, 3]),
@@ -176,7 +179,7 @@ function swarm(profile: Profile, own: UserObjects | null, config: GeneratorConfi
         })
         .map((drawn) => {
           const tables = config.features === undefined ? areas.map(({ features }) => features) : [config.features];
-          return { ...rest, ...drawn, emphasised: tables.flatMap(Object.keys) };
+          return { ...rest, ...drawn, emphasised: tables.flatMap(Object.keys), hasFailovers: needsReplicas(areas) };
         }),
     );
 }
@@ -198,9 +201,15 @@ function episodesOf(areas: readonly Area[], others: readonly EpisodeKind[]): Arb
 function sizeOf(areas: readonly Area[], size: ClusterShape): Arbitrary<ClusterShape> {
   if (areas.length === 0) return fc.constant(size);
   const nodes = Math.max(size.nodes, ...areas.map(({ nodesMin = 1 }) => nodesMin));
-  if (areas.some(({ isReplicated }) => isReplicated))
-    return fc.constant({ ...size, nodes, masters: Math.max(2, size.masters) });
+  if (needsReplicas(areas)) {
+    const masters = Math.max(size.etcd === "stacked" ? 3 : 2, size.masters);
+    return fc.constant({ ...size, nodes, masters, etcdMembers: 3 });
+  }
   return weighted([1, { ...size, nodes }], [7, { ...size, nodes, masters: 1, etcdMembers: 1 }]);
+}
+
+function needsReplicas(areas: readonly Area[]): boolean {
+  return areas.some(({ isReplicated }) => isReplicated);
 }
 
 function systemOf({ size, pace, episodes, isQuiet }: Swarm, own: UserObjects | null): ClusterSpec {
@@ -242,6 +251,9 @@ function scenarioIn(
 ): Arbitrary<ClusterScenario> {
   const base = { suite: "control-plane", system: systemOf(drawn, own) };
   const episodeIn = (context: ClusterEpisodeContext) => clusterEpisodeArbitrary(drawn.episodes, context);
+  const failovers = drawn.hasFailovers && {
+    certainEpisode: storeFailovers(base.system.config.store.electionTimeoutMs),
+  };
   const generate = own === null ? withFeaturesAndChaos : withFaultsAndOperations;
-  return generate(base, drawn, episodeIn, profile, features) as Arbitrary<ClusterScenario>;
+  return generate(base, { ...drawn, ...failovers }, episodeIn, profile, features) as Arbitrary<ClusterScenario>;
 }
