@@ -46,8 +46,16 @@ const TERMINATION_RETRY_MS = 200;
 function terminateUntilExit(thread: Worker): void {
   // A thread that has exited has no id.
   if (thread.threadId < 0) return;
-  const timer = setInterval(() => void thread.terminate(), TERMINATION_RETRY_MS);
-  thread.once("exit", () => clearInterval(timer));
+  let timer: NodeJS.Timeout;
+  // The delay doubles, because each request adds a listener, and Node warns above ten.
+  const retryAfter = (delayMs: number) => {
+    timer = setTimeout(() => {
+      void thread.terminate();
+      retryAfter(2 * delayMs);
+    }, delayMs);
+  };
+  retryAfter(TERMINATION_RETRY_MS);
+  thread.once("exit", () => clearTimeout(timer));
 }
 
 /** Worker threads that perform tasks. */
