@@ -156,6 +156,10 @@ const device = fc
   .map(([name, count]) => ({ [name]: count }));
 
 const image = (name: string, megabytes: number) => ({ names: [name], sizeBytes: megabytes * 1_000_000 });
+const imageName = fc.constantFrom("large:v1", "small:latest", "small");
+const imageVolumes = few(imageName).map((all) =>
+  all.map((reference, i) => ({ name: `image-${i}`, image: { reference } })),
+);
 
 /** The conditions of a node. The scheduler must ignore them, because only the taints that follow them count. */
 export const NODE_CONDITIONS = ["Ready", "MemoryPressure"].flatMap((type) =>
@@ -273,7 +277,8 @@ export const ASPECTS: Readonly<Record<string, Aspect>> = {
   namespaces: { pod: maybe("metadata", oneOf({ namespace: "other" })) },
   budgets: { objects: few(budget).map((all) => all.map((one, i) => ({ ...one, metadata: { name: `budget-${i}` } }))) },
   images: {
-    pod: inContainer(maybe("image", fc.constantFrom("large:v1", "small:latest", "small"))),
+    pod: inContainer(maybe("image", imageName)),
+    waitingPod: inSpec(withProbability(0.3, fc.record({ volumes: imageVolumes }))),
     node: fc.subarray([image("large:v1", 900), image("small:latest", 60)]).map((images) => ({ status: { images } })),
   },
   ...VOLUME_ASPECTS,
@@ -374,17 +379,16 @@ function withSingleUsers(objects: readonly ManifestSpec[]): readonly ManifestSpe
 }
 
 /**
- * Keeps the pods that a spread constraint does not count from being preempted or nominated, which avoids
- * preemption-counts-terminating-pods. These are the terminating pods, or all pods if a selector is empty.
+ * Keeps terminating pods, which a spread constraint does not count, from being preempted or nominated. This avoids
+ * preemption-counts-terminating-pods.
  */
 function sparingUncounted(objects: readonly ManifestSpec[]): readonly ManifestSpec[] {
-  const hard = (objects as unknown as readonly Pod[])
+  const hasHardConstraint = (objects as unknown as readonly Pod[])
     .flatMap(({ kind, spec }) => (kind === "Pod" && !spec.nodeName ? (spec.topologySpreadConstraints ?? []) : []))
-    .filter(({ whenUnsatisfiable }) => whenUnsatisfiable === "DoNotSchedule");
-  const countsNone = hard.some(({ labelSelector = {} }) => Object.keys(labelSelector).length === 0);
+    .some(({ whenUnsatisfiable }) => whenUnsatisfiable === "DoNotSchedule");
   return objects.map((object) => {
     const { kind, metadata, spec } = asKubeObject(object) as Pod;
-    const isUncounted = kind === "Pod" && (countsNone || (hard.length > 0 && metadata.deletionTimestamp !== undefined));
+    const isUncounted = kind === "Pod" && hasHardConstraint && metadata.deletionTimestamp !== undefined;
     return isUncounted ? joined([object, spec.nodeName ? { spec: { priority: 10 } } : { status: null }]) : object;
   });
 }

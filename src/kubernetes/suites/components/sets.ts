@@ -186,8 +186,8 @@ const statefulSetObjects = fc
     ownVolumes: withProbability(0.2, oneOf({ spec: { volumes: [{ name: "logs", emptyDir: {} }] } })),
     /** Whether the first pod also exists with the ordinal 0, which most sets do not have. */
     hasPodZero: weighted([9, false], [1, true]),
-    /** The name of a further pod that the set selects, although it is not named after the set. */
-    stranger: weighted([18, null], [1, "other-1"], [1, "web-extra"]),
+    /** The name of a further pod that the set selects, although the set would give no pod that name. */
+    stranger: weighted([34, null], [2, "other-1"], [2, "web-extra"], [1, "web-01"], [1, "web-003"]),
     optional: optionalFields,
     foreignCondition,
     rare: withProbability(
