@@ -24,6 +24,17 @@ import { ViolationAttributor } from "../../src/runner/tasks/attribution.ts";
 /** The number of generated runs of each component. Raise it after a change of a property. */
 const RUNS = Number(process.env["SEATRIAL_TEST_CONTROLS"] ?? 100);
 const SEED = Number(process.env["SEED"] ?? 1);
+/** The number of generated runs of each component within which one must reach a control. */
+const SEARCHED_RUNS_MAX = 2500;
+
+/** The controls that only their named scenario must reach, by their first pull request, each with the reason. */
+const SELDOM_GENERATED: Readonly<Record<number, string>> = {
+  136833: "about one run in 1,000 has a set with the strategy OnDelete whose pods are all replaced and ready",
+  139162: "the periodic retry comes after five minutes, and the runs with scheduling gates last for seconds",
+  141785: "about one run in 1,000 has a choice of victims that depends on a budget with an empty selector",
+  143261: "none of 1,000 runs has a pod that waits only for a later pod in a namespace that it selects by label",
+  143765: "about one run in 1,000 has a pod whose pod-level requests change a score",
+};
 
 const ControlSchema = Schema.Struct({
   pullRequests: Schema.NonEmptyArray(Schema.Number),
@@ -44,9 +55,15 @@ const controls = document.decode(Schema.Array(ControlSchema));
 const findings = loadFindings(SUITES);
 const patched = new PatchedSuites([]);
 
-function generatedRuns(component: string): readonly Scenario[] {
+function generatedRuns(component: string, seed = SEED): readonly Scenario[] {
   const suite = SUITES.find(({ componentRuns }) => componentRuns?.components?.[component] !== undefined)!;
-  return sampleComponentRuns(suite, suite.componentRuns!.components![component]!, SEED, RUNS);
+  return sampleComponentRuns(suite, suite.componentRuns!.components![component]!, seed, RUNS);
+}
+
+/** Yields the generated runs of these components, and then those of the following seeds. */
+function* searchedRuns(components: readonly string[]): Generator<Scenario> {
+  for (let batch = 0; batch * RUNS < SEARCHED_RUNS_MAX; batch++)
+    for (const component of components) yield* generatedRuns(component, SEED + batch);
 }
 
 /** Returns why a run fails with a patch, or null if it holds or one of the `excuses` explains its violation. */
@@ -69,13 +86,14 @@ async function failuresOf(patch: Patch, scenarios: readonly Scenario[], excuses:
   return failures.filter((failure) => failure !== null);
 }
 
-async function changesSomeRun(patch: Patch, scenarios: readonly Scenario[]): Promise<boolean> {
+/** Returns the first of the scenarios whose trace the patch changes, or null. */
+async function firstChangedRun(patch: Patch, scenarios: Iterable<Scenario>): Promise<Scenario | null> {
   for (const scenario of scenarios) {
     const hashIn = (suite: AnySuite) => runScenario(suite, scenario).hash;
     if (hashIn(await patched.suite(scenario.suite)) !== hashIn(await patched.suite(scenario.suite, [patch])))
-      return true;
+      return scenario;
   }
-  return false;
+  return null;
 }
 
 function partsOf(control: Control, index: number) {
@@ -86,7 +104,7 @@ function partsOf(control: Control, index: number) {
   return {
     patch: control.edits ? patchOf(name, control.edits, [PROJECT_ROOT], document, [index]) : fixed!.patch,
     named: file === undefined ? [] : [loadScenario(SUITES, file).scenario],
-    generated: control.components.flatMap(generatedRuns),
+    generated: control.components.flatMap((component) => generatedRuns(component)),
     otherFindings: findings.filter((one) => one !== fixed),
   };
 }
@@ -95,11 +113,18 @@ test.each(controls.map((control, index) => [control.pullRequests.join(", "), con
   "the fix of %s changes a run, and violates no property",
   async (_, control, index) => {
     const { patch, named, generated, otherFindings } = partsOf(control, index);
-    expect(await changesSomeRun(patch, [...named, ...generated])).toBe(true);
+    const isSeldom = control.pullRequests[0] in SELDOM_GENERATED;
+    const changed = await firstChangedRun(patch, isSeldom ? named : searchedRuns(control.components));
+    expect(changed, `a ${isSeldom ? "named" : "generated"} run that the fix changes`).not.toBeNull();
     expect(await failuresOf(patch, named, [])).toEqual([]);
-    expect(await failuresOf(patch, generated, otherFindings)).toEqual([]);
+    expect(await failuresOf(patch, [changed!, ...generated], otherFindings)).toEqual([]);
   },
 );
+
+test("every exception belongs to a control", () => {
+  const known = controls.map(({ pullRequests }) => String(pullRequests[0]));
+  expect(known).toEqual(expect.arrayContaining(Object.keys(SELDOM_GENERATED)));
+});
 
 test("the table of fixes names exactly these controls", () => {
   const page = readFileSync(join(PROJECT_ROOT, "docs/internals/fidelity.md"), "utf8");
