@@ -12,7 +12,8 @@ const oneLine = (text: string) => text.replaceAll(/\s+/g, " ");
 
 test("an installed package names the cause, and its step lets the job pass", async () => {
   const project = await InstalledProject.create();
-  const job = "run scheduler --component scheduler --runs 1 --seed 1 --no-shrink --workers 1".split(" ");
+  // The seed must give a known finding that exactly one run shows.
+  const job = "run scheduler --component scheduler --runs 1 --seed 3 --no-shrink --workers 1".split(" ");
   const lastRun = () => JSON.parse(project.read("reports/last-run.json")) as CampaignResult;
   // Without its known finding, a bug of Kubernetes stands for one that nobody has seen yet.
   expect(project.seatrial(job).status).toBe(0);
@@ -22,7 +23,7 @@ test("an installed package names the cause, and its step lets the job pass", asy
   const red = project.seatrial(job, { CI: "1" });
   expect(red.status).toBe(1);
   for (const report of [red.stdout, project.read("reports/last-run.md")])
-    expect(oneLine(report)).toMatch(/models or in Kubernetes\..* since you installed it\..* give it --seed 1,/);
+    expect(oneLine(report)).toMatch(/models or in Kubernetes\..* since you installed it\..* give it --seed 3,/);
   expect(red.stdout).toMatch(/\nReplay: npx seatrial replay .*\nVerdict: VIOLATED .*\n$/);
   const file = lastRun().violations[0]!.scenarioFile!;
 
