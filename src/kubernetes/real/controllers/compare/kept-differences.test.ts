@@ -72,6 +72,14 @@ test("a claim that is being deleted explains a sync only if its pod has not star
   expect(nameOf(SET, { before: caches(going, withMeta(running, { ownerReferences })) })).toMatch("past a claim");
 });
 
+test("a pod's name explains a sync only if the set takes it for a replica with another name", () => {
+  const withPod = (name: string, app = "db") =>
+    nameOf(SET, { before: caches(objectOf("Pod", name, { labels: { app } })) });
+  expect(withPod("db-01")).toMatch("leading zero");
+  expect(withPod("db-01", "other")).toBeUndefined();
+  for (const name of ["db-0", "db-10", "other-01"]) expect(withPod(name)).toBeUndefined();
+});
+
 test("an adoption explains the sync of a DaemonSet, unless only one of the two makes an adoption that was due", () => {
   const set = daemonSet("agent");
   const before = caches(objectOf("Pod", "orphan", { labels: { app: "agent" } }));

@@ -6,7 +6,14 @@ import { note as ofDaemonSets } from "../../../../../models/controllers/daemonse
 import type { DaemonSetState } from "../../../../../models/controllers/daemonset/types.ts";
 import type { JobConfig } from "../../../../../models/controllers/job/types.ts";
 import { claimOf } from "../../../../../models/controllers/shared/claim.ts";
-import { claimsOf, podNameOf, replicasOf, startOf } from "../../../../../models/controllers/statefulset/identity.ts";
+import {
+  claimsOf,
+  isMember,
+  ordinalOf,
+  podNameOf,
+  replicasOf,
+  startOf,
+} from "../../../../../models/controllers/statefulset/identity.ts";
 import { mapGet, type Note } from "../../../../../models/kernel/index.ts";
 import type { ApiRequest, ApiResponse, ResourceName } from "../../../../../models/machinery/api.ts";
 import type { View } from "../../../../../models/machinery/client/view.ts";
@@ -81,6 +88,11 @@ const KEPT_DIFFERENCES: readonly KeptDifference[] = [
       needsDeletedClaim(owner as StatefulSet, before),
   },
   {
+    controller: "statefulset",
+    name: "a StatefulSet treats a pod whose ordinal has a leading zero like its other pods",
+    explains: ({ owner, before }) => hasPaddedOrdinal(owner as StatefulSet, before),
+  },
+  {
     controller: "daemonset",
     name: "a DaemonSet adopts and releases pods only once in a sync",
     isLasting: true,
@@ -137,14 +149,26 @@ function failsAtFurtherUpdate({ calls, real }: DifferentSync): boolean {
   });
 }
 
+/** Whether a StatefulSet selects a pod that has no other controller. */
+function isClaimedBy(set: StatefulSet, pod: Pod): boolean {
+  const isOwn = (controllerOf(pod) ?? set.metadata).uid === set.metadata.uid;
+  return isOwn && matchesLabels(selectorOf(set.spec.selector), pod.metadata.labels);
+}
+
+/** Whether a StatefulSet has a pod such as `web-01`, which it takes for its replica `web-1` (kubernetes-141094). */
+function hasPaddedOrdinal(set: StatefulSet, caches: Caches): boolean {
+  return caches<Pod>("pods")
+    .list(set.metadata.namespace)
+    .filter((pod) => isMember(set, pod) && isClaimedBy(set, pod))
+    .some(({ metadata: { name } }) => name !== podNameOf(set, ordinalOf(name)));
+}
+
 /** Whether a missing or pending pod of a StatefulSet has a claim that is being deleted, which fails the real sync. */
 function needsDeletedClaim(set: StatefulSet, caches: Caches): boolean {
   const ordinals = Array.from({ length: replicasOf(set) }, (_, at) => startOf(set) + at);
   return ordinals.some((ordinal) => {
     const pod = caches<Pod>("pods").get(set.metadata.namespace ?? "", podNameOf(set, ordinal));
-    const isOwn = pod !== null && (controllerOf(pod) ?? set.metadata).uid === set.metadata.uid;
-    const isMember = isOwn && matchesLabels(selectorOf(set.spec.selector), pod.metadata.labels);
-    if (isMember && pod.status?.phase !== "Pending") return false;
+    if (pod !== null && isClaimedBy(set, pod) && pod.status?.phase !== "Pending") return false;
     return claimsOf(set, ordinal).some((claim) => isDeleting(caches(CLAIMS).byKey(keyOf(claim)) ?? claim));
   });
 }

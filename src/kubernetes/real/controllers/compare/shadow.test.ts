@@ -9,7 +9,7 @@ import {
   updateRequest,
 } from "../../../../../models/machinery/client/requests.ts";
 import { withMeta } from "../../../../../models/machinery/meta.ts";
-import { objectResponse } from "../../../../../models/machinery/status.ts";
+import { failure, objectResponse, statusResponse } from "../../../../../models/machinery/status.ts";
 import type { Loose } from "../../../../../properties/cluster/testing.ts";
 import { Shadow } from "./shadow.ts";
 
@@ -70,6 +70,17 @@ test("a sync is skipped if a failure has ended it at the same patch of another o
   expect(compare([label("a", "x")], [label("b", "y")], [REFUSED]).kind).toBe("different");
   expect(compare([], [label("b", "x")], [REFUSED]).kind).toBe("different");
   expect(compare([label("a", "x")], [label("b", "x")]).kind).toBe("different");
+});
+
+test("an object that is gone ends the adoption of revisions, but not that of pods", () => {
+  const gone = statusResponse(failure("NotFound", 404, "gone"));
+  const kindFor = (resource: string) => {
+    const [a, b] = ["a", "b"].map((name) =>
+      patchRequest(resource, "default", name, { metadata: { ownerReferences: [] } }),
+    );
+    return compare([a], [b, a], [OK, gone]).kind;
+  };
+  expect([kindFor("controllerrevisions"), kindFor("pods")]).toEqual(["skipped", "different"]);
 });
 
 test("the order of a pod's volumes is no difference", () => {

@@ -249,7 +249,11 @@ export class Shadow implements ControllerTurn {
     // It also adopts and relabels objects in the order of a Go map, so a failure may end the sync at another object.
     const endsElsewhere = ({ request, isTaken }: Call) =>
       isTaken && [...real, ...model].every((write) => isSamePatch(write, described(request)));
-    if (failed.some(endsElsewhere)) return { kind: "skipped" };
+    // Unlike a pod, a revision that is gone ends the adoptions too.
+    const gone = calls.filter(
+      ({ request, response = null }) => request.resource === "controllerrevisions" && isNotFound(response),
+    );
+    if ([...failed, ...gone].some(endsElsewhere)) return { kind: "skipped" };
     const difference = this.#keptDifferenceOf(sync, real, model);
     if (difference !== undefined) return { kind: "kept", difference };
     const [first] = real;
