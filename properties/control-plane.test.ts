@@ -1,13 +1,13 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { PROPERTIES } from "../src/kubernetes/suites/control-plane/controllers.ts";
+import { controlPlaneProperties } from "./control-plane.ts";
 
 const here = new URL("./", import.meta.url);
 
 test("every property has an id of its own, a source, and a file of that name with a test beside it", () => {
-  const ids = PROPERTIES.map(({ id }) => id);
+  const ids = controlPlaneProperties.map(({ id }) => id);
   expect(new Set(ids).size).toBe(ids.length);
-  for (const { id, kind, source } of PROPERTIES) {
+  for (const { id, kind, source } of controlPlaneProperties) {
     expect(source).not.toBe("");
     if (kind === "sometimes") expect(id).toMatch(/^\w+\/sometimes\/[a-z0-9-]+$/);
     // The store's properties are those of Raft, or have their files and tests in their own folder.

@@ -16,6 +16,7 @@ import { isRefusedByPodSecurity } from "./pod-security-is-enforced.ts";
 export const admissionRefusesWhenDue: ClusterProperty = {
   id: "apiserver/admission-refuses-when-due",
   kind: "always",
+  components: ["apiserver"],
   summary:
     "A new object is forbidden if its namespace is being deleted, or a limit range or a missing priority class refuses it; and otherwise only by a quota, or by a check that has a property of its own.",
   source: "kubernetes reference, Admission Control: NamespaceLifecycle, LimitRanger, Priority, ResourceQuota",

@@ -12,6 +12,7 @@ import { admissionListenersOf } from "./admissions.ts";
 export const admissionSetsDefaults: ClusterProperty = {
   id: "apiserver/admission-sets-defaults",
   kind: "always",
+  components: ["apiserver"],
   summary:
     "A new pod or claim gets the default resources, classes, tolerations, label keys and protection, and keeps what it states itself.",
   source:

@@ -7,6 +7,7 @@ import { isDeleting } from "../cluster/objects.ts";
 export const bindingsAreChecked: ClusterProperty = {
   id: "apiserver/bindings-are-checked",
   kind: "always",
+  components: ["apiserver"],
   summary: "At most one binding of a pod succeeds, and none while the pod has scheduling gates or is being deleted.",
   source: "kubernetes pkg/registry/core/pod/storage/storage.go, setPodNodeAndMetadata",
   monitor(context) {

@@ -26,6 +26,7 @@ interface Rounds {
 export const compactionsAreDue: ClusterProperty = {
   id: "apiserver/compactions-are-due",
   kind: "always",
+  components: ["apiserver"],
   summary:
     "Each API server competes for the compaction once in each interval. The winner compacts up to the revision of its round before, and nobody else compacts.",
   source: "kubernetes apiserver/pkg/storage/etcd3/compact.go, compactor",

@@ -22,6 +22,7 @@ import { type Version, versionsSince } from "./history.ts";
 export const conflictsAreDue: ClusterProperty = {
   id: "apiserver/conflicts-are-due",
   kind: "always",
+  components: ["apiserver"],
   summary:
     "A write is refused as not found, as existing or as a conflict only if it was so, and succeeds only if its preconditions held.",
   source:

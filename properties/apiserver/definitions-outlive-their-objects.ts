@@ -13,6 +13,7 @@ export const CLEANUP = "customresourcecleanup.apiextensions.k8s.io";
 export const definitionsOutliveTheirObjects: ClusterProperty = {
   id: "apiserver/definitions-outlive-their-objects",
   kind: "always",
+  components: ["apiserver"],
   summary: "A deleted CustomResourceDefinition keeps its cleanup finalizer until the objects that it had are gone.",
   source: "kubernetes apiextensions-apiserver pkg/controller/finalizer/crd_finalizer.go, deleteInstances",
   monitor(context) {

@@ -15,6 +15,7 @@ interface Definition extends KubeObject {
 export const definitionsSettle: ClusterProperty = {
   id: "apiserver/definitions-settle",
   kind: "eventually",
+  components: "cluster",
   summary:
     "A CustomResourceDefinition whose names are free is established with them. A deleted one has its objects deleted, and then goes.",
   source: "kubernetes apiextensions-apiserver pkg/controller: status/naming_controller.go, establish, finalizer",

@@ -22,6 +22,7 @@ const DELETED_BY_NAME = ["pods", "replicasets", "controllerrevisions", "endpoint
 export const deleteDecidedOnThatUid: ClusterProperty = {
   id: "apiserver/delete-decided-on-that-uid",
   kind: "always",
+  components: ["apiserver"],
   summary: "A delete removes the object that its author named or saw, and not a new one with the same name.",
   source:
     "kubernetes apiserver registry/rest/delete.go, BeforeDelete: Preconditions.UID, else 409; kubernetes#25224, #29522: deleted by name, a recreated object was hit",

@@ -11,6 +11,7 @@ const OF_PROPAGATION: readonly string[] = ["orphan", "foregroundDeletion"];
 export const deletionIsFinal: ClusterProperty = {
   id: "apiserver/deletion-is-final",
   kind: "always",
+  components: ["apiserver"],
   summary: "A deletion is never taken back or postponed, and no finalizer is added after it has begun.",
   source:
     'kubernetes apimachinery meta/v1 ObjectMeta.DeletionTimestamp: "Once set, this value may not be unset or be set further into the future"; api/validation/objectmeta.go, ValidateNoNewFinalizers: "no new finalizers can be added if the object is being deleted"',

@@ -20,6 +20,7 @@ const FINALIZERS = { Orphan: "orphan", Foreground: "foregroundDeletion" } as con
 export const deletionsFollowOptions: ClusterProperty = {
   id: "apiserver/deletions-follow-options",
   kind: "always",
+  components: ["apiserver"],
   summary:
     "An object is deleted only on request, with that request's grace period and propagation, and a pod stays during its grace period.",
   source:

@@ -37,6 +37,7 @@ const RULES = new Map(KINDS.map((rules) => [resourceOfRules(rules).name, rules])
 export const dryRunsFollowTheRules: ClusterProperty = {
   id: "apiserver/dry-runs-follow-the-rules",
   kind: "always",
+  components: ["apiserver"],
   summary:
     "A dry run of a recorded example gets the answer of kube-apiserver: the same object with its defaults, or a refusal for the same fields and reasons. A dry run of a change of a live object is refused as invalid exactly if it breaks a rule of its kind.",
   source: "kubernetes api-concepts, Dry-run, Field validation; pkg/apis/*/validation; pkg/apis/*/v1/defaults.go",

@@ -31,6 +31,7 @@ const MERGED_FIELD = /^(data|metadata\.(labels|annotations|finalizers|ownerRefer
 export const fieldsHaveTheirManagers: ClusterProperty = {
   id: "apiserver/fields-have-their-managers",
   kind: "always",
+  components: ["apiserver"],
   summary:
     "A server-side apply to a ConfigMap or a custom resource creates it if it is missing, sets its fields, removes those that only it had before, and conflicts exactly where it changes a field of another manager. Any other write takes over the fields that it changes.",
   source: "kubernetes reference, Server-Side Apply: Field management, Conflicts, Transferring ownership",

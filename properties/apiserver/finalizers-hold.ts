@@ -15,6 +15,7 @@ import { isAbout } from "./effects.ts";
 export const finalizersHold: ClusterProperty = {
   id: "apiserver/finalizers-hold",
   kind: "always",
+  components: ["apiserver"],
   summary: "An object is removed only after someone has asked to take away each of its finalizers.",
   source:
     'kubernetes apimachinery meta/v1 ObjectMeta.Finalizers: "Must be empty before the object is deleted from the registry"; registry/generic/registry/store.go, deleteWithoutFinalizers',

@@ -11,6 +11,7 @@ import { markedIn } from "../network/ranges.ts";
 export const fullRangesAreFull: ClusterProperty = {
   id: "apiserver/full-ranges-are-full",
   kind: "always",
+  components: ["apiserver"],
   summary: "A new service is refused because a range is full only if too few addresses or node ports were free.",
   source: "kubernetes pkg/registry/core/service/ipallocator, portallocator: ErrFull",
   monitor(context) {

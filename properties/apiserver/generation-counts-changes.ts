@@ -12,6 +12,7 @@ import { isDeleting, same } from "../cluster/objects.ts";
 export const generationCountsChanges: ClusterProperty = {
   id: "apiserver/generation-counts-changes",
   kind: "always",
+  components: ["apiserver"],
   summary: "An object's generation grows by one when its spec changes or its deletion begins, and only then.",
   source:
     'kubernetes pkg/registry/apps/deployment/strategy.go, PrepareForUpdate: "Spec updates bump the generation so that we can distinguish status updates"; apiserver registry/rest/delete.go, BeforeDelete; api-conventions: generation',

@@ -10,6 +10,7 @@ import type { ClusterProperty } from "../cluster/cluster-property.ts";
 export const inFlightLimitsHold: ClusterProperty = {
   id: "apiserver/in-flight-limits-hold",
   kind: "always",
+  components: ["apiserver"],
   summary: "A server handles no more reads and writes at a time than its limits allow, and refuses none below them.",
   source: "kubernetes apiserver server/filters/maxinflight.go, WithMaxInFlightLimit",
   monitor(context) {

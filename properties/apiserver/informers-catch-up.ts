@@ -19,6 +19,7 @@ const FAILURES_MAX = 4;
 export const informersCatchUp: ClusterProperty = {
   id: "apiserver/informers-catch-up",
   kind: "eventually",
+  components: "cluster",
   summary: "Every informer catches up with the store and keeps watching.",
   source:
     "kubernetes client-go tools/cache/reflector.go, ListAndWatch: a relist after every failure, and after 410 from the store itself; kubernetes#91073",

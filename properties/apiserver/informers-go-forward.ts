@@ -14,6 +14,7 @@ import { controllerOf } from "../cluster/objects.ts";
 export const informersGoForward: ClusterProperty = {
   id: "apiserver/informers-go-forward",
   kind: "always",
+  components: "cluster",
   summary:
     "An informer never goes back to an older version, and its cache is what the store had at its version, indexed by controller.",
   source:

@@ -22,6 +22,7 @@ const IMMUTABLE: Readonly<Record<string, readonly string[]>> = {
 export const invalidChangesAreRefused: ClusterProperty = {
   id: "apiserver/invalid-changes-are-refused",
   kind: "always",
+  components: ["apiserver"],
   summary:
     "Immutable fields never change, a pod's spec changes only in the ways that are allowed, and a workload selects its template and has no negative size.",
   source:

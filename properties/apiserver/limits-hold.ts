@@ -11,6 +11,7 @@ import { admittedFromOf } from "./admissions.ts";
 export const limitsHold: ClusterProperty = {
   id: "apiserver/limits-hold",
   kind: "always",
+  components: ["apiserver"],
   summary:
     "Each container of a new pod has the requests and limits that its namespace gives, and keeps within its bounds.",
   source: "kubernetes concepts, Limit Ranges; plugin/pkg/admission/limitranger/admission.go",

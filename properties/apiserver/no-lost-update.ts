@@ -5,6 +5,7 @@ import type { ClusterProperty } from "../cluster/cluster-property.ts";
 export const noLostUpdate: ClusterProperty = {
   id: "apiserver/no-lost-update",
   kind: "always",
+  components: ["apiserver"],
   summary: "A write that names a resourceVersion replaces exactly that version.",
   source:
     'kubernetes registry/generic/registry/store.go, Update: "Check we received the appropriate resourceVersion" else 409 Conflict; api-conventions, Concurrency Control and Consistency',

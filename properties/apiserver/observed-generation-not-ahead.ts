@@ -5,6 +5,7 @@ import { clusterLedgerOf } from "../cluster/ledger.ts";
 export const observedGenerationNotAhead: ClusterProperty = {
   id: "apiserver/observed-generation-not-ahead",
   kind: "always",
+  components: ["apiserver"],
   summary: "No status claims to have observed a generation that does not exist yet.",
   source:
     "kubernetes api-conventions, Typical status properties: observedGeneration is the generation most recently observed",

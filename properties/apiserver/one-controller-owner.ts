@@ -4,6 +4,7 @@ import { clusterLedgerOf } from "../cluster/ledger.ts";
 export const oneControllerOwner: ClusterProperty = {
   id: "apiserver/one-controller-owner",
   kind: "always",
+  components: ["apiserver"],
   summary: "At most one owner of an object is its controller.",
   source:
     'kubernetes apimachinery api/validation/objectmeta.go, ValidateOwnerReferences: "Only one reference can have Controller set to true"',

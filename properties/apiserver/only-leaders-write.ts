@@ -8,6 +8,7 @@ import type { ClusterProperty } from "../cluster/cluster-property.ts";
 export const onlyLeadersWrite: ClusterProperty = {
   id: "apiserver/only-leaders-write",
   kind: "always",
+  components: "cluster",
   summary: "A controller manager or scheduler that knows that it does not lead writes nothing but its lease.",
   source:
     'kubernetes cmd/kube-controller-manager/app/controllermanager.go, OnStoppedLeading: "leaderelection lost"; kubernetes#23731',

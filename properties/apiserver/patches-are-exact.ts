@@ -14,6 +14,7 @@ const METADATA = ["labels", "annotations", "finalizers", "ownerReferences"];
 export const patchesAreExact: ClusterProperty = {
   id: "apiserver/patches-are-exact",
   kind: "always",
+  components: ["apiserver"],
   summary:
     "A JSON, merge or strategic patch of a ConfigMap gives exactly the result that its standard defines. A JSON patch is unprocessable if one of its operations fails, and only then.",
   source: "RFC 6902; RFC 7386; kubernetes apimachinery util/strategicpatch; apiserver endpoints/handlers/patch.go",

@@ -18,6 +18,7 @@ const SKIPPED = blindSpot("the type warnings of some admission policies");
 export const policiesAreTypeChecked: ClusterProperty = {
   id: "apiserver/policies-are-type-checked",
   kind: "eventually",
+  components: "cluster",
   summary:
     "The status of a validating admission policy observes its generation, and warns of exactly the expressions that do not fit the kind that it matches.",
   source:

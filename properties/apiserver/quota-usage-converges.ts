@@ -19,6 +19,7 @@ const AWAITED_US: Micros = 30_000_000;
 export const quotaUsageConverges: ClusterProperty = {
   id: "apiserver/quota-usage-converges",
   kind: "eventually",
+  components: "cluster",
   summary: "The status of each quota has the limits of its spec, and the usage of the objects that exist.",
   source: "kubernetes pkg/controller/resourcequota/resource_quota_controller.go, enqueueAll, syncResourceQuota",
   monitor(context) {

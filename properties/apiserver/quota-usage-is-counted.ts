@@ -16,6 +16,7 @@ import { cachedObjectsOf, quotaControllerOf, whyOtherLimits, whyOtherUsage } fro
 export const quotaUsageIsCounted: ClusterProperty = {
   id: "apiserver/quota-usage-is-counted",
   kind: "always",
+  components: ["resourcequota"],
   summary:
     "The quota controller writes the usage that its caches show, and counts again as soon as it sees a release or new limits.",
   source: "kubernetes pkg/controller/resourcequota/resource_quota_controller.go, syncResourceQuota, replenishQuota",

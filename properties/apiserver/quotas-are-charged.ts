@@ -15,6 +15,7 @@ import { admissionListenersOf } from "./admissions.ts";
 export const quotasAreCharged: ClusterProperty = {
   id: "apiserver/quotas-are-charged",
   kind: "always",
+  components: ["apiserver"],
   summary:
     "Before an object is created, every quota in whose scope it is has room for it, and is charged exactly its usage.",
   source:

@@ -13,6 +13,7 @@ import { admittedFromOf } from "./admissions.ts";
 export const quotasHold: ClusterProperty = {
   id: "apiserver/quotas-hold",
   kind: "always",
+  components: ["apiserver"],
   summary: "Each new pod is first added to its quota, and only if the quota has room.",
   source: "kubernetes apiserver pkg/admission/plugin/resourcequota/controller.go, checkQuotas",
   monitor(context) {

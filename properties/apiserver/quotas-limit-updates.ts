@@ -15,6 +15,7 @@ import { isOverdue } from "./quota-status.ts";
 export const quotasLimitUpdates: ClusterProperty = {
   id: "apiserver/quotas-limit-updates",
   kind: "always",
+  components: ["apiserver"],
   summary:
     "An update increases the usage of an object, or moves it into the scope of a quota, only if its quotas have room for the difference.",
   source: "kubernetes pkg/quota/v1/evaluator/core, Handles; apiserver pkg/admission/plugin/resourcequota, CheckRequest",

@@ -23,6 +23,7 @@ interface Pages {
 export const readsAreFreshAndComplete: ClusterProperty = {
   id: "apiserver/reads-are-fresh-and-complete",
   kind: "always",
+  components: ["apiserver"],
   summary: "A get or list is as recent as its client asked, and has exactly the selected objects of that version.",
   source: "kubernetes api-concepts, Semantics for get and list: Most Recent, Not older than",
   monitor(context) {

@@ -10,6 +10,7 @@ import { apiOf } from "../cluster/informers.ts";
 export const relistsAskForTheirVersion: ClusterProperty = {
   id: "apiserver/relists-ask-for-their-version",
   kind: "always",
+  components: "cluster",
   summary:
     "An informer that lists again asks for nothing older than it has seen, and for the latest version if the server did not have that one.",
   source: "kubernetes client-go tools/cache/reflector.go, relistResourceVersion, list; kubernetes#59848, #91073",

@@ -12,6 +12,7 @@ import { remember } from "./history.ts";
 export const statusApartFromSpec: ClusterProperty = {
   id: "apiserver/status-apart-from-spec",
   kind: "always",
+  components: ["apiserver"],
   summary:
     "A write to the status subresource changes no spec, and a write to the object changes no status. The exception is a Service that stops being a LoadBalancer: it must lose the address of its load balancer.",
   source:

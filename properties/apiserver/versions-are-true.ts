@@ -13,6 +13,7 @@ import { type Fields, keyOf, same, sameExcept } from "../cluster/objects.ts";
 export const versionsAreTrue: ClusterProperty = {
   id: "apiserver/versions-are-true",
   kind: "always",
+  components: ["apiserver"],
   summary: "An object that an API server returns with a resourceVersion is what was stored at that version.",
   source:
     "kubernetes api-concepts, Resource versions: a resourceVersion identifies the server's internal version of an object; Anvil, each (key, resourceVersion) is one object",

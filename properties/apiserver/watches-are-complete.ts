@@ -23,6 +23,7 @@ interface Watch {
 export const watchesAreComplete: ClusterProperty = {
   id: "apiserver/watches-are-complete",
   kind: "always",
+  components: ["apiserver"],
   summary:
     "A watch gets every change that it selects, once, in order and with the right type, and no bookmark skips one. It expires only if changes may be gone.",
   source:

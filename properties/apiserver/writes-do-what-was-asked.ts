@@ -13,6 +13,7 @@ import { isAbout, isEffectOf } from "./effects.ts";
 export const writesDoWhatWasAsked: ClusterProperty = {
   id: "apiserver/writes-do-what-was-asked",
   kind: "always",
+  components: ["apiserver"],
   summary:
     "Each stored change of an object is one request applied to the version before it: it has what the request states, and keeps the rest. A dry run changes nothing.",
   source:

@@ -3,9 +3,17 @@ import type { Input } from "../../models/kernel/index.ts";
 import type { MemberTypes } from "../../models/store/types.ts";
 import type { MonitorContext, Property } from "../../src/engine/checkers/property.ts";
 import type { ProcessView } from "../../src/engine/simulator/system.ts";
+import type { Components } from "./components.ts";
 
 /** A property of a cluster: its store, API servers, controllers and nodes. */
-export type ClusterProperty = Property<ClusterTypes>;
+export type ClusterProperty = Property<ClusterTypes> & {
+  /**
+   * The components that the property can judge while they run alone, or `cluster` if it needs a whole cluster. Runs of a
+   * whole cluster check every property. A built-in property does not load without this field. If one of yours lacks it,
+   * component runs skip it, and a campaign that makes only such runs is undecided.
+   */
+  readonly components?: Components;
+};
 
 /** The context that the monitor of a cluster property receives. */
 export type ClusterContext = MonitorContext<ClusterTypes>;

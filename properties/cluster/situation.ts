@@ -1,7 +1,9 @@
 import type { ClusterTypes } from "../../models/cluster/types.ts";
+import type { KubeObject } from "../../models/machinery/kinds/index.ts";
 import type { Monitor } from "../../src/engine/checkers/property.ts";
 import { type CallLedger, type CallListener, callLedgerOf } from "./calls.ts";
 import type { ClusterContext, ClusterProperty } from "./cluster-property.ts";
+import type { Components } from "./components.ts";
 import type { Change, ClusterLedger } from "./ledger.ts";
 
 /**
@@ -10,6 +12,8 @@ import type { Change, ClusterLedger } from "./ledger.ts";
  */
 export interface Situation {
   readonly id: string;
+  /** The components whose own runs can reach the situation. It must not be met by the objects that they begin with. */
+  readonly components?: Components;
   readonly source: string;
   /** Detects the situation in the stored changes of the given resources. */
   readonly changes?: readonly [
@@ -23,14 +27,20 @@ export interface Situation {
   readonly watch?: (reach: () => void, context: ClusterContext) => Monitor<ClusterTypes>;
 }
 
+/** Whether an update makes an object meet a condition. The objects with which a component run begins do not count. */
+export function becomes<O extends KubeObject>({ before, after }: Change<O>, meets: (object: O) => boolean): boolean {
+  return before !== null && after !== null && !meets(before) && meets(after);
+}
+
 /**
  * Turns the definition of a coverage goal (a situation) into a `sometimes` property, which is satisfied once any run
  * reaches that situation.
  */
-export function sometimes({ id, source, changes, calls, watch }: Situation): ClusterProperty {
+export function sometimes({ id, components, source, changes, calls, watch }: Situation): ClusterProperty {
   return {
     id,
     kind: "sometimes",
+    ...(components !== undefined && { components }),
     source,
     monitor(context) {
       const ledger = callLedgerOf(context);

@@ -25,6 +25,7 @@ interface Visits {
 export const clientsStayWithTheirEndpoint: ClusterProperty = {
   id: "network/clients-stay-with-their-endpoint",
   kind: "always",
+  components: ["proxy"],
   summary:
     "With session affinity, a client that comes back reaches the same endpoint until that is gone or the time is over.",
   source: "kubernetes, Virtual IPs: session affinity; kubernetes#35677, #55429",

@@ -23,6 +23,7 @@ const CONTROLLER = "endpoints";
 export const endpointsMatchTheView: ClusterProperty = {
   id: "network/endpoints-match-the-view",
   kind: "always",
+  components: ["endpoints"],
   summary:
     "Endpoints are written exactly when a service or its pods change, with the addresses, ports and labels that the controller's caches call for.",
   source:

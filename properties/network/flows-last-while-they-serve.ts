@@ -10,6 +10,7 @@ import { endpointOf, hasTimedOut, rulesFor } from "./kernel.ts";
 export const flowsLastWhileTheyServe: ClusterProperty = {
   id: "network/flows-last-while-they-serve",
   kind: "always",
+  components: ["proxy"],
   summary: "A sync clears no connection, and exactly those flows of datagrams whose address and port no longer serve.",
   source: 'kubernetes pkg/proxy/conntrack/cleanup.go: "Changes to the service should not affect existing flows"',
   monitor: (context) => ({

@@ -18,6 +18,7 @@ const IPAM = "node-ipam";
 export const givenBlocksStayTaken: ClusterProperty = {
   id: "network/given-blocks-stay-taken",
   kind: "always",
+  components: "cluster",
   summary: "The block of a node counts as taken, once, if the controller has seen it there or has put it there.",
   source: "kubernetes pkg/controller/nodeipam/ipam/range_allocator.go; kubernetes#21458, #96416",
   monitor: eachSession((session) => {

@@ -12,6 +12,7 @@ const RANGES = "/registry/ranges/";
 export const heldIsTaken: ClusterProperty = {
   id: "network/held-is-taken",
   kind: "always",
+  components: "cluster",
   summary: "An address or a port is marked as taken for as long as a service has it.",
   source:
     "kubernetes pkg/registry/core/service/ipallocator/controller/repair.go, portallocator; kubernetes#37488, #54885, #64466",

@@ -14,6 +14,7 @@ import { blocksOf } from "./targets.ts";
 export const idleAllocatorsAreDone: ClusterProperty = {
   id: "network/idle-allocators-are-done",
   kind: "always",
+  components: "cluster",
   summary:
     "A node for which no work is planned has a block of pod addresses, and such a service has a load balancer if it needs one.",
   source:

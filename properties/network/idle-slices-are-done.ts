@@ -14,6 +14,7 @@ import { hasSlices, lacksNode, managedSlices, podsBehind, SLICE_CONTROLLER, wron
 export const idleSlicesAreDone: ClusterProperty = {
   id: "network/idle-slices-are-done",
   kind: "always",
+  components: ["endpointslice"],
   summary: "A service for which no write is planned has slices that list each of its pods once, as it is now.",
   source: "kubernetes pkg/controller/endpointslice/endpointslice_controller.go, event handlers; kubernetes#107927",
   monitor: eachSession((session) => {

@@ -28,6 +28,7 @@ interface Choice {
 export const loadIsSpread: ClusterProperty = {
   id: "network/load-is-spread",
   kind: "always",
+  components: "cluster",
   summary: "Unless session affinity binds a client, its new flows do not all go to the same one of several endpoints.",
   source: 'kubernetes, Virtual IPs and Service Proxies: "select a backend Pod at random"; session stickiness timeout',
   monitor(context) {

@@ -6,6 +6,7 @@ import { sliceLedgerOf } from "./slices.ts";
 export const localTrafficStays: ClusterProperty = {
   id: "network/local-traffic-stays",
   kind: "always",
+  components: ["proxy"],
   summary: "Under the traffic policy Local, a node sends clients only to its own endpoints.",
   source: "kubernetes, Service Internal Traffic Policy, External Traffic Policy; kubernetes#71596",
   monitor(context) {

@@ -26,6 +26,7 @@ const CONTROLLER = "endpointslice-mirroring";
 export const mirroredSlicesMatchTheView: ClusterProperty = {
   id: "network/mirrored-slices-match-the-view",
   kind: "always",
+  components: ["endpointslice-mirroring"],
   summary:
     "Exactly the Endpoints that are to be mirrored have slices, at once, with their addresses, ports, labels and annotations.",
   source:

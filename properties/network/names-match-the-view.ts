@@ -14,6 +14,7 @@ import { auditSteps } from "./steps.ts";
 export const namesMatchTheView: ClusterProperty = {
   id: "network/names-match-the-view",
   kind: "always",
+  components: "cluster",
   summary: "The DNS server answers each query with exactly the A, SRV, CNAME and PTR records that its caches call for.",
   source: "kubernetes/dns docs/specification.md, 2.3 to 2.5; RFC 2308",
   monitor(context) {

@@ -13,6 +13,7 @@ import { blocksOf } from "./targets.ts";
 export const nothingIsLeaked: ClusterProperty = {
   id: "network/nothing-is-leaked",
   kind: "eventually",
+  components: "cluster",
   summary: "Only the addresses, ports and blocks that something uses are marked as taken.",
   source:
     "kubernetes pkg/registry/core/service/ipallocator/controller/repair.go: a leak is freed at its third sighting; kubernetes#96416",

@@ -17,6 +17,7 @@ type Step = AuditedStep<ClusterTypes>;
 export const packetsFollowTheRules: ClusterProperty = {
   id: "network/packets-follow-the-rules",
   kind: "always",
+  components: ["proxy"],
   summary:
     "A node forwards, refuses or drops each packet as its flow, or else the traffic policy and source ranges of its rule, say.",
   source: "kubernetes pkg/proxy/iptables/proxier.go, syncProxyRules; kubernetes#75262, #71596; Linux conntrack",

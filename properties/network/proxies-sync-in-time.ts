@@ -17,6 +17,7 @@ const RATES_APART = 1.1;
 export const proxiesSyncInTime: ClusterProperty = {
   id: "network/proxies-sync-in-time",
   kind: "always",
+  components: ["proxy"],
   summary:
     "A proxy writes what it was told when the minimum interval is over, not before, and syncs once per maximum interval.",
   source: "kubernetes pkg/proxy/runner/bounded_frequency_runner.go; minSyncPeriod, syncPeriod",

@@ -10,6 +10,7 @@ const SIGHTINGS = 3;
 export const repairsWaitForServices: ClusterProperty = {
   id: "network/repairs-wait-for-services",
   kind: "always",
+  components: "cluster",
   summary: "A repair loop frees an address or a port only after it has read it as taken three times.",
   source: "kubernetes pkg/registry/core/service/ipallocator/controller/repair.go, numRepairsBeforeLeakCleanup",
   monitor(context) {

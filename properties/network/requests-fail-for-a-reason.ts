@@ -22,6 +22,7 @@ import { portFor, serviceOfPlan } from "./targets.ts";
 export const requestsFailForAReason: ClusterProperty = {
   id: "network/requests-fail-for-a-reason",
   kind: "always",
+  components: "cluster",
   summary:
     "A proxy refuses a request only if it knew no ready endpoint, sends it only to endpoints, and only missing names are unknown.",
   source: "kubernetes, Disruptions; Virtual IPs and Service Proxies; pkg/proxy/topology.go",

@@ -14,6 +14,7 @@ const DELIVERY_US = 100_000;
 export const rulesFollowSlices: ClusterProperty = {
   id: "network/rules-follow-slices",
   kind: "eventually",
+  components: "cluster",
   summary: "A proxy's rules are what services and EndpointSlices make them.",
   source: "kubernetes pkg/proxy/topology.go, CategorizeEndpoints",
   monitor(context) {

@@ -11,6 +11,7 @@ import { type SliceLedger, sliceLedgerOf } from "./slices.ts";
 export const rulesHaveRealEndpoints: ClusterProperty = {
   id: "network/rules-have-real-endpoints",
   kind: "always",
+  components: ["proxy"],
   summary:
     "After a sync, a proxy's rules lead only to endpoints of its version, and datagrams only to ones that serve.",
   source:

@@ -18,6 +18,7 @@ import { isProxied, wantedEndpoints, wantedFrontend } from "./wanted-rules.ts";
 export const rulesMatchTheView: ClusterProperty = {
   id: "network/rules-match-the-view",
   kind: "always",
+  components: ["proxy"],
   summary:
     "A proxy that plans no sync has exactly the addresses, policies, endpoints and routes that its caches call for.",
   source: "kubernetes, Virtual IPs and Service Proxies; pkg/proxy/serviceport.go, topology.go, endpointslicecache.go",

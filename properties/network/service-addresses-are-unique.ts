@@ -9,6 +9,7 @@ import { type Change, clusterLedgerOf } from "../cluster/ledger.ts";
 export const serviceAddressesAreUnique: ClusterProperty = {
   id: "network/service-addresses-are-unique",
   kind: "always",
+  components: "cluster",
   summary: "No two services share a ClusterIP, or a node port of one protocol; health check ports count.",
   source: "kubernetes pkg/registry/core/service; kubernetes#37488, #43233, #54885, #64466",
   monitor(context) {

@@ -18,6 +18,7 @@ const ANSWERS = 3;
 export const servicesAnswer: ClusterProperty = {
   id: "network/services-answer",
   kind: "eventually",
+  components: "cluster",
   summary: "Clients of a service with a ready endpoint are answered by one of its pods, over TCP and UDP.",
   source: "kubernetes, Virtual IPs and Service Proxies; kubernetes#48370, #105657, #19029",
   monitor(context) {

@@ -13,6 +13,7 @@ const RANGES = "/registry/ranges/";
 export const servicesGetWhatTheyNeed: ClusterProperty = {
   id: "network/services-get-what-they-need",
   kind: "always",
+  components: "cluster",
   summary:
     "A service has the address, node ports and health check port that its type needs, as it asked for them, and updates keep them.",
   source: "kubernetes pkg/registry/core/service/storage/alloc.go, patchAllocatedValues; KEP-3070, KEP-3668",

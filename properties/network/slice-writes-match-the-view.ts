@@ -16,6 +16,7 @@ import { hasSlices, isManaged, SLICE_CONTROLLER, wrongSlice } from "./wanted-end
 export const sliceWritesMatchTheView: ClusterProperty = {
   id: "network/slice-writes-match-the-view",
   kind: "always",
+  components: ["endpointslice"],
   summary:
     "A written EndpointSlice has the owner, labels, size, ports, conditions, names and hints that the controller's caches call for.",
   source: "kubernetes, EndpointSlices; staging/src/k8s.io/endpointslice/reconciler.go, utils.go, trafficdist.go",

@@ -15,6 +15,7 @@ import { watchKubelets } from "./kubelet/watch.ts";
 export const admissionFollowsTheNode: ClusterProperty = {
   id: "node/admission-follows-the-node",
   kind: "always",
+  components: ["kubelet"],
   summary:
     "A kubelet refuses exactly the pods whose node selector, node affinity or tolerations do not match, and under memory pressure those of class BestEffort.",
   source:

@@ -13,6 +13,7 @@ import { watchKubelets } from "./kubelet/watch.ts";
 export const admittedPodsFit: ClusterProperty = {
   id: "node/admitted-pods-fit",
   kind: "always",
+  components: ["kubelet"],
   summary:
     "A kubelet admits a pod only if it fits beside all pods that may still run, apart from those that it preempts.",
   source:

@@ -9,6 +9,7 @@ import { type KubeletListener, watchKubelets } from "./kubelet/watch.ts";
 export const attemptsAreCounted: ClusterProperty = {
   id: "node/attempts-are-counted",
   kind: "always",
+  components: ["kubelet"],
   summary:
     "Each new container or sandbox has the next attempt number, and a pod gets a sandbox only with its network and ports, and when nothing of the old one runs.",
   source:

@@ -18,6 +18,7 @@ import { watchKubelets } from "./kubelet/watch.ts";
 export const containerStatusesAreTrue: ClusterProperty = {
   id: "node/container-statuses-are-true",
   kind: "always",
+  components: ["kubelet"],
   summary:
     "A container's status has its state, times, exit codes and restart count, and is started and ready exactly as the thresholds of its probes say.",
   source:

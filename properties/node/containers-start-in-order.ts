@@ -14,6 +14,7 @@ import { watchKubelets } from "./kubelet/watch.ts";
 export const containersStartInOrder: ClusterProperty = {
   id: "node/containers-start-in-order",
   kind: "always",
+  components: ["kubelet"],
   summary:
     "A container is created after the init containers before it have succeeded, the sidecars have started, and their postStart hooks have ended.",
   source:

@@ -12,6 +12,7 @@ import { lastBefore } from "./restarts-follow-policy.ts";
 export const crashLoopsBackOff: ClusterProperty = {
   id: "node/crash-loops-back-off",
   kind: "always",
+  components: ["kubelet"],
   summary:
     "A container that ends again and again waits before each restart, twice as long each time, from 10 s up to 5 min.",
   source: "kubernetes concepts, Pod Lifecycle: CrashLoopBackOff; pkg/kubelet/kuberuntime, doBackOff; kubernetes#4121",

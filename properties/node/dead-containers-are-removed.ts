@@ -12,6 +12,7 @@ import { watchKubelets } from "./kubelet/watch.ts";
 export const deadContainersAreRemoved: ClusterProperty = {
   id: "node/dead-containers-are-removed",
   kind: "always",
+  components: ["kubelet"],
   summary:
     "A kubelet keeps the newest dead container of each name and removes older ones, and old sandboxes without containers; to restart all containers, it removes the cause last.",
   source:

@@ -25,6 +25,7 @@ const KNOWN_US: Micros = 30_000_000;
 export const disksStayWhileUsed: ClusterProperty = {
   id: "node/disks-stay-while-used",
   kind: "always",
+  components: "cluster",
   summary: "A disk is not detached from a ready node while containers there use it.",
   source: "kubernetes pkg/volume/util/operationexecutor/operation_generator.go, verifyVolumeIsSafeToDetach",
   monitor(context) {

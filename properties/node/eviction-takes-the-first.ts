@@ -8,6 +8,7 @@ import { isCritical } from "./kubelet/pods.ts";
 export const evictionTakesTheFirst: ClusterProperty = {
   id: "node/eviction-takes-the-first",
   kind: "always",
+  components: ["kubelet"],
   summary:
     "A kubelet short of memory evicts one pod at a time: those above their requests first, then by priority, then by excess.",
   source: "kubernetes pkg/kubelet/eviction/helpers.go, rankMemoryPressure: exceedMemoryRequests, priority, memory",

@@ -6,6 +6,7 @@ import { watchKubelets } from "./kubelet/watch.ts";
 export const evictionsAreDue: ClusterProperty = {
   id: "node/evictions-are-due",
   kind: "always",
+  components: ["kubelet"],
   summary:
     "A kubelet evicts a pod within one round if memory is below the threshold, only then, and never a critical pod.",
   source:

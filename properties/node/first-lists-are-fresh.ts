@@ -11,6 +11,7 @@ import { clusterLedgerOf } from "../cluster/ledger.ts";
 export const firstListsAreFresh: ClusterProperty = {
   id: "node/first-lists-are-fresh",
   kind: "always",
+  components: ["kubelet"],
   summary: "The first list of a kubelet has every change of its pods from before its start.",
   source: "kubernetes#59848",
   monitor(context) {

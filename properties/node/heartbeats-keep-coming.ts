@@ -14,6 +14,7 @@ const REGISTRATION_RETRY_US = 7_000_000;
 export const heartbeatsKeepComing: ClusterProperty = {
   id: "node/heartbeats-keep-coming",
   kind: "always",
+  components: ["kubelet"],
   summary:
     "A kubelet renews its lease with a new time in each period, and reports its node's status even if nothing changes.",
   source:

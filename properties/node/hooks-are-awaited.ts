@@ -21,6 +21,7 @@ const FAST = 0.9;
 export const hooksAreAwaited: ClusterProperty = {
   id: "node/hooks-are-awaited",
   kind: "always",
+  components: ["kubelet"],
   summary:
     "A container gets SIGTERM after its preStop hook, and its pod is not ready before its postStart hook has ended.",
   source:

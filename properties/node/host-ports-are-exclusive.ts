@@ -8,6 +8,7 @@ import { mayHold } from "./refusals-are-due.ts";
 export const hostPortsAreExclusive: ClusterProperty = {
   id: "node/host-ports-are-exclusive",
   kind: "always",
+  components: ["kubelet"],
   summary: "A kubelet that checks host ports refuses exactly the pods whose port another of its pods has.",
   source: "kubernetes pkg/kubelet/lifecycle/predicate.go, generalFilter; pkg/scheduler/framework/plugins/nodeports",
   monitor: (context) =>

@@ -12,6 +12,7 @@ interface Stop {
 export const killsWaitForTheGracePeriod: ClusterProperty = {
   id: "node/kills-wait-for-the-grace-period",
   kind: "always",
+  components: ["kubelet"],
   summary:
     "A runtime kills a container when the grace period of its stop is over or its sandbox ends, and at no other time.",
   source:

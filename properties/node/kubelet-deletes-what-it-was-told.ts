@@ -7,6 +7,7 @@ import { isDeleting, isTerminal, uidOf } from "../cluster/objects.ts";
 export const kubeletDeletesWhatItWasTold: ClusterProperty = {
   id: "node/kubelet-deletes-what-it-was-told",
   kind: "always",
+  components: ["kubelet"],
   summary:
     "A kubelet deletes pods by UID, and only its own, once they are marked for deletion, stopped, and terminal in the API.",
   source:

@@ -7,6 +7,7 @@ import type { ClusterProperty } from "../cluster/cluster-property.ts";
 export const namesAreReleased: ClusterProperty = {
   id: "node/names-are-released",
   kind: "always",
+  components: ["kubelet"],
   summary: "A runtime reserves the name of a container for exactly as long as its creation is in progress.",
   source: "containerd internal/cri/server/container_create.go; containerd#4604",
   monitor: (context) => ({

@@ -9,6 +9,7 @@ import { watchKubelets } from "./kubelet/watch.ts";
 export const nodeConditionsAreTrue: ClusterProperty = {
   id: "node/node-conditions-are-true",
   kind: "always",
+  components: ["kubelet"],
   summary:
     "A node is reported as ready while its runtime answers and has a network, and under memory pressure from a shortage until the transition period after it.",
   source:

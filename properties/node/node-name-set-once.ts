@@ -5,6 +5,7 @@ import { clusterLedgerOf } from "../cluster/ledger.ts";
 export const nodeNameSetOnce: ClusterProperty = {
   id: "node/node-name-set-once",
   kind: "always",
+  components: ["apiserver"],
   summary: "A pod is bound to at most one node, once.",
   source:
     'kubernetes pkg/registry/core/pod/storage/storage.go, setPodNodeAndMetadata: "pod %v is already assigned to node %q"; core/v1 PodSpec.NodeName',

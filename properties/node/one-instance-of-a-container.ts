@@ -4,6 +4,7 @@ import { runningLedgerOf } from "../cluster/running.ts";
 export const oneInstanceOfAContainer: ClusterProperty = {
   id: "node/one-instance-of-a-container",
   kind: "always",
+  components: ["kubelet"],
   summary: "At most one instance of a pod's container runs, on all nodes together.",
   source:
     "kubernetes pkg/kubelet/kuberuntime/kuberuntime_manager.go, computePodActions: a container is started when the one before is dead",

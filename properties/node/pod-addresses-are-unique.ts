@@ -11,6 +11,7 @@ import { runningLedgerOf } from "../cluster/running.ts";
 export const podAddressesAreUnique: ClusterProperty = {
   id: "node/pod-addresses-are-unique",
   kind: "always",
+  components: ["kubelet"],
   summary: "Every pod that runs on a node has an address of the node's block, and no two have the same.",
   source: "CNI plugins, ipam/host-local: an address is reserved until CNI DEL; kubernetes, Cluster Networking",
   monitor(context) {

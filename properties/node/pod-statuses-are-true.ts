@@ -17,6 +17,7 @@ import { watchKubelets } from "./kubelet/watch.ts";
 export const podStatusesAreTrue: ClusterProperty = {
   id: "node/pod-statuses-are-true",
   kind: "always",
+  components: ["kubelet"],
   summary: "A pod's phase, conditions, transition times and addresses follow from its containers and its sandbox.",
   source:
     "kubernetes concepts, Pod Lifecycle: Pod phase, Pod conditions, Pod readiness; pkg/kubelet/kubelet_pods.go, getPhase; pkg/kubelet/status/generate.go",

@@ -17,6 +17,7 @@ import { watchKubelets } from "./kubelet/watch.ts";
 export const podsWaitForTheirSecrets: ClusterProperty = {
   id: "node/pods-wait-for-their-secrets",
   kind: "always",
+  components: ["kubelet"],
   summary:
     "A pod gets no sandbox, and a container is not created, without the Secrets, ConfigMaps and keys that it needs.",
   source:

@@ -16,6 +16,7 @@ import { type KubeletListener, watchKubelets } from "./kubelet/watch.ts";
 export const podsWaitForTheirVolumes: ClusterProperty = {
   id: "node/pods-wait-for-their-volumes",
   kind: "always",
+  components: ["kubelet"],
   summary:
     "A pod gets its sandbox only when its volumes are attached to its node, and the node lists its disks as in use.",
   source:

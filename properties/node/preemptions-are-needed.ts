@@ -13,6 +13,7 @@ const CLASSES: readonly (string | undefined)[] = ["BestEffort", "Burstable", "Gu
 export const preemptionsAreNeeded: ClusterProperty = {
   id: "node/preemptions-are-needed",
   kind: "always",
+  components: ["kubelet"],
   summary:
     "A kubelet preempts only for a critical pod that does not fit, only lower priorities and as few pods of as low classes as will do, and refuses that pod only if none will.",
   source:

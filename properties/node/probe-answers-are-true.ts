@@ -12,6 +12,7 @@ type Outcome = "succeeds" | "fails" | "hangs";
 export const probeAnswersAreTrue: ClusterProperty = {
   id: "node/probe-answers-are-true",
   kind: "always",
+  components: ["kubelet"],
   summary: "A probe succeeds exactly if its container runs, and the scenario says that its program answers by then.",
   source: "kubernetes concepts, Pod Lifecycle: Probe outcome",
   monitor({ violate }) {

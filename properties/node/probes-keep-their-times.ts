@@ -14,6 +14,7 @@ const KINDS = ["startup", "liveness", "readiness"] as const;
 export const probesKeepTheirTimes: ClusterProperty = {
   id: "node/probes-keep-their-times",
   kind: "always",
+  components: ["kubelet"],
   summary:
     "A probe runs once in each period, after its initial delay and the startup probe, and fails after its timeout, no sooner and no later.",
   source: "kubernetes concepts, Liveness, Readiness, and Startup Probes; pkg/kubelet/prober/worker.go, doProbe",

@@ -10,6 +10,7 @@ import { type KubeletListener, watchKubelets } from "./kubelet/watch.ts";
 export const pullsFollowPolicy: ClusterProperty = {
   id: "node/pulls-follow-policy",
   kind: "always",
+  components: ["kubelet"],
   summary: "An image is pulled exactly when its pull policy says so, and after a failure only after a doubling wait.",
   source: "kubernetes concepts, Images: imagePullPolicy, ImagePullBackOff; pkg/kubelet/images/image_manager.go",
   monitor: (context) => watchKubelets(context, listen),

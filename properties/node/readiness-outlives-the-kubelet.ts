@@ -16,6 +16,7 @@ import { watchKubelets } from "./kubelet/watch.ts";
 export const readinessOutlivesTheKubelet: ClusterProperty = {
   id: "node/readiness-outlives-the-kubelet",
   kind: "always",
+  components: ["kubelet"],
   summary: "A restart of its kubelet makes no ready pod unready, and no unready pod ready.",
   source:
     "kubernetes pkg/kubelet/prober/prober_manager.go, setReadyStateOnKubeletRestart: what was ready stays so until a probe says otherwise; KEP-4781, kubernetes#78733, #100277",

@@ -15,6 +15,7 @@ import { type KubeletListener, watchKubelets } from "./kubelet/watch.ts";
 export const reasonsAreTrue: ClusterProperty = {
   id: "node/reasons-are-true",
   kind: "always",
+  components: ["kubelet"],
   summary:
     "A container that does not start shows why, such as CrashLoopBackOff or ErrImagePull, and no status gives a reason that does not apply.",
   source:

@@ -10,6 +10,7 @@ import { watchKubelets } from "./kubelet/watch.ts";
 export const refusalsAreDue: ClusterProperty = {
   id: "node/refusals-are-due",
   kind: "always",
+  components: ["kubelet"],
   summary:
     "A kubelet refuses a pod for lack of a resource only if its other pods leave too little; after a restart, only if its older and its running pods do.",
   source:

@@ -20,6 +20,7 @@ import { runningLedgerOf } from "../cluster/running.ts";
 export const restartsFollowPolicy: ClusterProperty = {
   id: "node/restarts-follow-policy",
   kind: "always",
+  components: ["kubelet"],
   summary: "Containers restart as their restartPolicy says, and restart counts never decrease.",
   source:
     "kubernetes pkg/kubelet/container/helpers.go, ShouldContainerBeRestarted; core/v1 ContainerStatus.restartCount; docker: live-restore",

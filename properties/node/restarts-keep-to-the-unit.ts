@@ -11,6 +11,7 @@ import type { ClusterContext, ClusterProcess, ClusterProperty } from "../cluster
 export const restartsKeepToTheUnit: ClusterProperty = {
   id: "node/restarts-keep-to-the-unit",
   kind: "always",
+  components: ["kubelet"],
   summary: "Docker and containerd restart one container and keep the pod's sandbox; rkt restarts the whole pod.",
   source:
     "kubernetes pkg/kubelet/kuberuntime/kuberuntime_manager.go, computePodActions: the sandbox is kept unless it has changed; kubernetes 1.x pkg/kubelet/rkt/rkt.go, SyncPod",

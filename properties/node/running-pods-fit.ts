@@ -16,6 +16,7 @@ const RESOURCES = ["cpu", "memory"] as const;
 export const runningPodsFit: ClusterProperty = {
   id: "node/running-pods-fit",
   kind: "always",
+  components: ["kubelet"],
   summary: "The pods that run on a node request no more than it has.",
   source:
     "kubernetes pkg/kubelet/lifecycle/predicate.go, Admit: OutOfcpu, OutOfmemory, OutOfpods; pkg/scheduler/framework/plugins/noderesources/fit.go",

@@ -8,6 +8,7 @@ import type { ClusterProperty } from "../cluster/cluster-property.ts";
 export const runtimesKeepTheirRecords: ClusterProperty = {
   id: "node/runtimes-keep-their-records",
   kind: "always",
+  components: ["kubelet"],
   summary:
     "A restarted runtime has the containers, sandboxes and images that it had, and a sandbox is ready only if it can have survived.",
   source: "containerd internal/cri/server/restart.go, recover; moby daemon/daemon.go, restore",

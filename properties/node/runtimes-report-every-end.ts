@@ -8,6 +8,7 @@ import type { ClusterProperty } from "../cluster/cluster-property.ts";
 export const runtimesReportEveryEnd: ClusterProperty = {
   id: "node/runtimes-report-every-end",
   kind: "always",
+  components: ["kubelet"],
   summary:
     "A runtime reports the end of each container at once, and after a restart those that have exited or were lost meanwhile.",
   source:

@@ -16,6 +16,7 @@ import { type KubeletListener, watchKubelets } from "./kubelet/watch.ts";
 export const startsAreNotLate: ClusterProperty = {
   id: "node/starts-are-not-late",
   kind: "always",
+  components: ["kubelet"],
   summary:
     "A sandbox or container that is due is started at once, or when its backoff ends; one that was killed for a new image or a probe is due whatever its exit code.",
   source:

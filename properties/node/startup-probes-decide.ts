@@ -8,6 +8,7 @@ import { subMap } from "../cluster/ledger.ts";
 export const startupProbesDecide: ClusterProperty = {
   id: "node/startup-probes-decide",
   kind: "always",
+  components: ["kubelet"],
   summary: "A container with a startup probe counts as started only after that probe has passed.",
   source: "kubernetes concepts, Liveness, Readiness, and Startup Probes; kubernetes#142305",
   monitor(context) {

@@ -14,6 +14,7 @@ import { type KubeletListener, watchKubelets } from "./kubelet/watch.ts";
 export const statusWritesAreDue: ClusterProperty = {
   id: "node/status-writes-are-due",
   kind: "always",
+  components: ["kubelet"],
   summary:
     "A kubelet writes the latest status of a pod with its UID, one write at a time, and again within one period if that fails or another writer changes it.",
   source: "kubernetes pkg/kubelet/status/status_manager.go, syncPod, syncBatch, needsUpdate, needsReconcile",

@@ -16,6 +16,7 @@ import { statusNamed } from "./kubelet/pods.ts";
 export const statusesReachTheApi: ClusterProperty = {
   id: "node/statuses-reach-the-api",
   kind: "eventually",
+  components: ["kubelet"],
   summary: "The API shows the status that a pod's kubelet has computed, with the containers that really run.",
   source: "kubernetes pkg/kubelet/status/status_manager.go, syncBatch, needsUpdate, needsReconcile; pkg/kubelet/pleg",
   monitor(context) {

@@ -28,6 +28,7 @@ const REASONS = {
 export const stopsAreNotLate: ClusterProperty = {
   id: "node/stops-are-not-late",
   kind: "always",
+  components: ["kubelet"],
   summary:
     "A kubelet at once stops pods that are deleted, finished or past their deadline, and containers with a new image, failed probes or a failed hook, and soon removes what is left. It notices each change of a pod, and gives up a call at its timeout.",
   source:

@@ -23,6 +23,7 @@ import { watchKubelets } from "./kubelet/watch.ts";
 export const stopsHaveAReason: ClusterProperty = {
   id: "node/stops-have-a-reason",
   kind: "always",
+  components: ["kubelet"],
   summary:
     "A kubelet stops a pod only if it is deleted, finished or past its deadline, and a single container only for a new image, a failed hook or enough failed probes.",
   source:

@@ -32,6 +32,7 @@ interface Grace {
 export const stopsKeepToTheGracePeriod: ClusterProperty = {
   id: "node/stops-keep-to-the-grace-period",
   kind: "always",
+  components: ["kubelet"],
   summary:
     "A container gets its preStop hook and then the rest of its grace period, which only gets shorter; sidecars stop last, in reverse order.",
   source:

@@ -15,6 +15,7 @@ import { isTerminal, phaseOf } from "../cluster/objects.ts";
 export const terminalPhaseAbsorbing: ClusterProperty = {
   id: "node/terminal-phase-absorbing",
   kind: "always",
+  components: ["kubelet"],
   summary: "A pod that has succeeded or failed keeps that phase.",
   source:
     "kubernetes pkg/kubelet/status/status_manager.go, checkContainerStateTransition and mergePodStatus; kubernetes#54499, #58711, #125410",

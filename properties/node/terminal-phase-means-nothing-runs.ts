@@ -12,6 +12,7 @@ import { runningLedgerOf } from "../cluster/running.ts";
 export const terminalPhaseMeansNothingRuns: ClusterProperty = {
   id: "node/terminal-phase-means-nothing-runs",
   kind: "always",
+  components: ["kubelet"],
   summary: "Nothing of a finished pod runs or is started.",
   source:
     'kubernetes pkg/kubelet/status/status_manager.go, mergePodStatus: "If the new phase is terminal, explicitly set the ready condition to false ... a pod is only terminal when its containers are stopped"; kubernetes#106884',

@@ -16,6 +16,7 @@ const ORDER = { sync: 0, terminating: 1, terminated: 2 } as const;
 export const terminatingNeverRestarted: ClusterProperty = {
   id: "node/terminating-never-restarted",
   kind: "always",
+  components: ["kubelet"],
   summary: "A kubelet never starts anything of a pod that it has begun to terminate.",
   source:
     'kubernetes pkg/kubelet/pod_workers.go: "once a pod is terminating, it can not be restarted: the pod UID must be terminated before a new one may start"; kubernetes#37447',

@@ -14,6 +14,7 @@ import { watchKubelets } from "./kubelet/watch.ts";
 export const volumesInUseAreTrue: ClusterProperty = {
   id: "node/volumes-in-use-are-true",
   kind: "always",
+  components: ["kubelet"],
   summary:
     "A node lists as in use the attachable volumes of exactly the pods that may still run, within one round of its status, and releases none before its kubelet knows what runs.",
   source: "kubernetes pkg/kubelet/volumemanager/volume_manager.go, GetVolumesInUse, ReconcilerStatesHasBeenSynced",

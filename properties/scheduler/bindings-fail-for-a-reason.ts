@@ -21,6 +21,7 @@ const VOLUMES = "persistentvolumes";
 export const bindingsFailForAReason: ClusterProperty = {
   id: "scheduler/bindings-fail-for-a-reason",
   kind: "always",
+  components: ["scheduler"],
   summary: "A binding fails only after a failed request or its timeout, or if a claim cannot be bound on its node.",
   source:
     "kubernetes pkg/scheduler/schedule_one.go, bindingCycle; pkg/scheduler/framework/plugins/volumebinding/binder.go, BindPodVolumes and checkBindings",

@@ -9,6 +9,7 @@ import { naiveRefusals } from "./feasible.ts";
 export const boundPodsPassedFilters: ClusterProperty = {
   id: "scheduler/bound-pods-passed-filters",
   kind: "always",
+  components: ["scheduler"],
   summary: "The node that a pod gets passes every filter, with assumed and nominated pods counted.",
   source: "kubernetes pkg/scheduler/schedule_one.go, findNodesThatPassFilters; kubernetes#72013",
   monitor(context) {

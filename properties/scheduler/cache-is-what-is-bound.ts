@@ -14,6 +14,7 @@ import { informed, informerObjects, writesOf } from "./decisions.ts";
 export const cacheIsWhatIsBound: ClusterProperty = {
   id: "scheduler/cache-is-what-is-bound",
   kind: "always",
+  components: ["scheduler"],
   summary:
     "A scheduler's cache has exactly the nodes, pods and nominations of its informers, and the pods that it is binding.",
   source:

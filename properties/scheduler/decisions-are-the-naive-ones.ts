@@ -9,6 +9,7 @@ import { describeWrongScore } from "./wrong-scores.ts";
 export const decisionsAreTheNaiveOnes: ClusterProperty = {
   id: "scheduler/decisions-are-the-naive-ones",
   kind: "always",
+  components: ["scheduler", "first-decisions"],
   summary: "A naive second implementation finds no better node, and none at all where the scheduler found none.",
   source: "kubernetes pkg/scheduler/schedule_one.go, schedulePod and selectHost",
   monitor(context) {

@@ -18,6 +18,7 @@ const READ = ["pods", "nodes", "namespaces", ...STORAGE_RESOURCES];
 export const feasiblePodsAreBound: ClusterProperty = {
   id: "scheduler/feasible-pods-are-bound",
   kind: "eventually",
+  components: "cluster",
   summary: "Every pod that fits on a node is bound.",
   source:
     "kubernetes pkg/scheduler/backend/queue/scheduling_queue.go: backoff of 10 s at most, leftover pods are flushed after 5 min; kubernetes#49314, #72122, #101877",

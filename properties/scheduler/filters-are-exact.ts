@@ -13,6 +13,7 @@ import { claimKeys } from "./volumes.ts";
 export const filtersAreExact: ClusterProperty = {
   id: "scheduler/filters-are-exact",
   kind: "always",
+  components: ["scheduler", "first-decisions"],
   summary: "Exactly the nodes that pass all filters are scored, and a rejected pod names the plugins that refused it.",
   source:
     "kubernetes pkg/scheduler/schedule_one.go, findNodesThatFitPod; pkg/scheduler/framework/types.go, Diagnosis.UnschedulablePlugins",

@@ -16,6 +16,7 @@ import { nodeGained, trialsOf } from "./hints/trials.ts";
 export const helpfulEventsRequeue: ClusterProperty = {
   id: "scheduler/helpful-events-requeue",
   kind: "always",
+  components: ["scheduler"],
   summary: "When an event makes a plugin that has rejected a pod accept a node, the pod is queued again at once.",
   source:
     "kubernetes KEP-4247 queueing hints; EventsToRegister of each plugin in pkg/scheduler/framework/plugins; pkg/scheduler/backend/queue/active_queue.go, inFlightEvents",

@@ -13,6 +13,7 @@ import { waitsForNode } from "./feasible.ts";
 export const noPodIsLost: ClusterProperty = {
   id: "scheduler/no-pod-is-lost",
   kind: "always",
+  components: ["scheduler"],
   summary: "Every pod that waits for a node is in the queue, being tried, or being bound.",
   source:
     "kubernetes pkg/scheduler/schedule_one.go, handleSchedulingFailure and handleBindingCycleError; kubernetes#49314, #101877",

@@ -24,6 +24,7 @@ const ENDS = ["scheduler/preemption-failed", "scheduler/leads", "scheduler/exite
 export const nominatedRoomIsKept: ClusterProperty = {
   id: "scheduler/nominated-room-is-kept",
   kind: "always",
+  components: ["scheduler", "first-decisions"],
   summary: "Room that was made for a pod goes only to more important pods.",
   source:
     "kubernetes concepts, Pod Priority and Preemption; pkg/scheduler/framework/runtime/framework.go, RunFilterPluginsWithNominatedPods; kubernetes#72124, #93505",

@@ -12,6 +12,7 @@ import { stillContestedPods } from "./repeated-preemptions.ts";
 export const nominationsEnd: ClusterProperty = {
   id: "scheduler/nominations-end",
   kind: "eventually",
+  components: "cluster",
   summary: "A pod for which others were preempted is bound, or loses its nomination.",
   source:
     "kubernetes concepts, Pod Priority and Preemption: nominatedNodeName; pkg/scheduler/framework/preemption/preemption.go, Preempt: cleared where preemption cannot help; kubernetes#72124, #93505; concepts, Pod Priority and Preemption, Cross node preemption",

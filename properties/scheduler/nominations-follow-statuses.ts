@@ -14,6 +14,7 @@ import { waitsForNode } from "./feasible.ts";
 export const nominationsFollowStatuses: ClusterProperty = {
   id: "scheduler/nominations-follow-statuses",
   kind: "always",
+  components: ["scheduler"],
   summary: "When the status of a waiting pod nominates another node or none, a scheduler keeps the room accordingly.",
   source: "kubernetes pkg/scheduler/backend/queue/nominator.go, addNominatedPod and UpdateNominatedPod",
   monitor(context) {

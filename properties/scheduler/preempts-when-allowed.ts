@@ -5,6 +5,7 @@ import { choiceOn, mayPreempt } from "./victims.ts";
 export const preemptsWhenAllowed: ClusterProperty = {
   id: "scheduler/preempts-when-allowed",
   kind: "always",
+  components: ["scheduler", "first-decisions"],
   summary: "A pod preempts if that makes room, unless its policy is Never or its last victims are still terminating.",
   source:
     "kubernetes concepts, Pod Priority and Preemption: Non-preempting PriorityClass; pkg/scheduler/framework/plugins/defaultpreemption/default_preemption.go, PodEligibleToPreemptOthers",

@@ -10,6 +10,7 @@ import { waitsOf } from "./waits.ts";
 export const queueIsInOrder: ClusterProperty = {
   id: "scheduler/queue-is-in-order",
   kind: "always",
+  components: ["scheduler", "first-decisions"],
   summary: "A scheduler tries only its own waiting pods without gates: the highest priority first, then the oldest.",
   source:
     "kubernetes concepts, Pod Scheduling Readiness; Pod Priority and Preemption: Effect of Pod priority on scheduling order; pkg/scheduler/framework/plugins/queuesort/priority_sort.go; schedule_one.go, skipPodSchedule",

@@ -40,6 +40,7 @@ interface Permits {
 export const requestsFollowDecisions: ClusterProperty = {
   id: "scheduler/requests-follow-decisions",
   kind: "always",
+  components: ["scheduler", "first-decisions"],
   summary: "A scheduler binds a pod to the chosen node once its claims are bound, and deletes only marked victims.",
   source:
     "kubernetes pkg/scheduler/schedule_one.go, bindingCycle; plugins/volumebinding/binder.go, BindPodVolumes; pkg/scheduler/framework/preemption/executor.go, PreemptPod",

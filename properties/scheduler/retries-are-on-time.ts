@@ -27,6 +27,7 @@ interface Lateness {
 export const retriesAreOnTime: ClusterProperty = {
   id: "scheduler/retries-are-on-time",
   kind: "always",
+  components: ["scheduler"],
   summary: "A pod is tried when its gates are gone, its backoff is over, or it has been unschedulable for 5 min.",
   source:
     "kubernetes pkg/scheduler/backend/queue/scheduling_queue.go, flushBackoffQCompleted and flushUnschedulablePodsLeftover; backoff_queue.go, calculateBackoffDuration; concepts, Pod Scheduling Readiness",

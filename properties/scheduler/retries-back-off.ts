@@ -29,6 +29,7 @@ const ENDS = ["scheduler/leads", "scheduler/exited", "scheduler/restarted", "sch
 export const retriesBackOff: ClusterProperty = {
   id: "scheduler/retries-back-off",
   kind: "always",
+  components: ["scheduler"],
   summary: "A pod that fits nowhere is tried again only after 1, 2, 4, 8 and then 10 s.",
   source:
     "kubernetes pkg/scheduler/backend/queue/backoff_queue.go, calculateBackoffDuration: podInitialBackoffSeconds 1, doubled, podMaxBackoffSeconds 10",

@@ -7,6 +7,7 @@ import { describeWrongScore } from "./wrong-scores.ts";
 export const scoresAreExact: ClusterProperty = {
   id: "scheduler/scores-are-exact",
   kind: "always",
+  components: ["scheduler", "first-decisions"],
   summary: "A node's score is what the formulas and weights of the plugins make it.",
   source:
     "kubernetes pkg/scheduler/framework/runtime/framework.go, RunScorePlugins; pkg/scheduler/apis/config/v1/default_plugins.go",

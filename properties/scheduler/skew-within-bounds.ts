@@ -7,6 +7,7 @@ import { skewWith } from "./spread.ts";
 export const skewWithinBounds: ClusterProperty = {
   id: "scheduler/skew-within-bounds",
   kind: "always",
+  components: ["scheduler", "first-decisions"],
   summary: "When a pod gets its node, no domain is ahead of the emptiest one by more than maxSkew.",
   source:
     "kubernetes concepts, Pod Topology Spread Constraints: maxSkew; pkg/scheduler/framework/plugins/podtopologyspread/filtering.go",

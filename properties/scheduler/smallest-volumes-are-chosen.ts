@@ -10,6 +10,7 @@ import { claimKeys, isAsGood, volumesToBind } from "./volumes.ts";
 export const smallestVolumesAreChosen: ClusterProperty = {
   id: "scheduler/smallest-volumes-are-chosen",
   kind: "always",
+  components: ["scheduler", "first-decisions"],
   summary: "A claim that waits for its pod gets the smallest volume that suits it, or else is provisioned on the node.",
   source:
     "kubernetes pkg/scheduler/framework/plugins/volumebinding/binder.go, findMatchingVolumes and AssumePodVolumes; component-helpers storage/volume/pv_helpers.go, FindMatchingVolume",

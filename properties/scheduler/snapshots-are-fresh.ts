@@ -11,6 +11,7 @@ import type { ClusterProperty } from "../cluster/cluster-property.ts";
 export const snapshotsAreFresh: ClusterProperty = {
   id: "scheduler/snapshots-are-fresh",
   kind: "always",
+  components: ["scheduler"],
   summary: "A decision is made on what the cache had when its pod was taken up.",
   source:
     "kubernetes pkg/scheduler/backend/cache/cache.go, UpdateSnapshot: nodes whose generation is newer; kubernetes#63262",

@@ -17,6 +17,7 @@ import { claimKeys } from "./volumes.ts";
 export const statusesSayWhy: ClusterProperty = {
   id: "scheduler/statuses-say-why",
   kind: "always",
+  components: ["scheduler", "first-decisions"],
   summary: "After a failed attempt, the status of the pod gives the reason, and the node that is kept for it or none.",
   source:
     "kubernetes pkg/scheduler/schedule_one.go, handleSchedulingFailure and updatePod; kubernetes#72124; pkg/scheduler/framework/preemption/preemption.go, Preempt",

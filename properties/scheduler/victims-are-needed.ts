@@ -11,6 +11,7 @@ import { type Choice, choiceOn, countsAgainst, decidingCriterion, isBetter } fro
 export const victimsAreNeeded: ClusterProperty = {
   id: "scheduler/victims-are-needed",
   kind: "always",
+  components: ["scheduler", "first-decisions"],
   summary: "Preempted pods are less important, none of them could have stayed, and no other node would have cost less.",
   source:
     "kubernetes pkg/scheduler/framework/plugins/defaultpreemption/default_preemption.go, SelectVictimsOnNode; pkg/scheduler/framework/preemption/preemption.go, pickOneNodeForPreemption",

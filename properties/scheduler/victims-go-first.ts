@@ -27,6 +27,7 @@ const ENDS = ["scheduler/preemption-failed", "scheduler/exited"];
 export const victimsGoFirst: ClusterProperty = {
   id: "scheduler/victims-go-first",
   kind: "always",
+  components: ["scheduler"],
   summary: "A preemptor is tried again only after its victims are deleted, and lower nominations to its node cleared.",
   source:
     "kubernetes pkg/scheduler/framework/preemption/executor.go, prepareCandidateAsync; plugins/defaultpreemption/default_preemption.go, PreEnqueue",

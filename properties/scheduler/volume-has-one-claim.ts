@@ -16,6 +16,7 @@ function volumeOf(claim: PersistentVolumeClaim | null): string {
 export const volumeHasOneClaim: ClusterProperty = {
   id: "scheduler/volume-has-one-claim",
   kind: "always",
+  components: ["scheduler"],
   summary: "A volume belongs to one claim.",
   source:
     'kubernetes concepts, Persistent Volumes: "A PVC to PV binding is a one-to-one mapping"; pkg/controller/volume/persistentvolume/pv_controller.go, bind; kubernetes#16432',

@@ -14,6 +14,7 @@ import { fitsOn, onNode, waitsForNode } from "./feasible.ts";
 export const waitingPodsFitNowhere: ClusterProperty = {
   id: "scheduler/waiting-pods-fit-nowhere",
   kind: "always",
+  components: ["scheduler"],
   summary: "A pod that waits for a change fits on no node, by what its scheduler knows.",
   source:
     "kubernetes pkg/scheduler/backend/queue/scheduling_queue.go, MoveAllToActiveOrBackoffQueue and in-flight events; KEP-4247 queueing hints; kubernetes#72122, #73309",

@@ -14,6 +14,7 @@ import { isBound } from "./volumes.ts";
 export const waitsEnd: ClusterProperty = {
   id: "scheduler/waits-end",
   kind: "always",
+  components: ["scheduler"],
   summary: "A pod stops waiting for its claims when they are bound or gone, and for its victims when preemption fails.",
   source:
     "kubernetes pkg/scheduler/framework/plugins/volumebinding/binder.go, BindPodVolumes and checkBindings; pkg/scheduler/framework/preemption/executor.go, prepareCandidateAsync",

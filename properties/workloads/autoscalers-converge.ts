@@ -20,6 +20,7 @@ const TOLERANCE = 0.1;
 export const autoscalersConverge: ClusterProperty = {
   id: "workloads/autoscalers-converge",
   kind: "eventually",
+  components: "cluster",
   summary: "An autoscaled workload has as many replicas as its load asks for, within the limits of the autoscaler.",
   source: "kubernetes concepts, Horizontal Pod Autoscaling, Algorithm details",
   monitor(context) {

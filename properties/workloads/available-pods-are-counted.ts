@@ -23,6 +23,7 @@ const MORE_SECONDS = 60;
 export const availablePodsAreCounted: ClusterProperty = {
   id: "workloads/available-pods-are-counted",
   kind: "eventually",
+  components: "cluster",
   summary: "A pod that stays ready counts as available after minReadySeconds, even where other pods have no room.",
   source:
     "kubernetes pkg/controller/controller_utils.go, FindMinNextPodAvailabilityCheck; kubernetes#108266, kubernetes#41641",

@@ -12,6 +12,7 @@ import { isDeleting, isReady, isTerminal, selects } from "../cluster/objects.ts"
 export const budgetsCountReadyPods: ClusterProperty = {
   id: "workloads/budgets-count-ready-pods",
   kind: "always",
+  components: "cluster",
   summary: "A disruption budget counts no more healthy pods than its controller sees ready.",
   source:
     'kubernetes API, PodDisruptionBudgetStatus: "current number of healthy pods"; pkg/controller/disruption/disruption.go, countHealthyPods',

@@ -10,6 +10,7 @@ import { joinKey } from "../cluster/objects.ts";
 export const claimedVolumesStay: ClusterProperty = {
   id: "workloads/claimed-volumes-stay",
   kind: "always",
+  components: ["persistentvolume-binder"],
   summary: "A volume is released only when its claim is gone or has another volume.",
   source: "kubernetes pkg/controller/volume/persistentvolume/pv_controller.go, syncVolume; kubernetes#83177, #105131",
   monitor(context) {

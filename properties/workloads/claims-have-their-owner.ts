@@ -12,6 +12,7 @@ import { podsOf } from "./converging.ts";
 export const claimsHaveTheirOwner: ClusterProperty = {
   id: "workloads/claims-have-their-owner",
   kind: "eventually",
+  components: "cluster",
   summary: "A claim that is to be deleted with its StatefulSet is owned by it.",
   source: "kubernetes pkg/controller/statefulset/stateful_pod_control.go, UpdatePodClaimForRetentionPolicy",
   monitor(context) {

@@ -10,6 +10,7 @@ import { isDeleting } from "../cluster/objects.ts";
 export const claimsInUseStay: ClusterProperty = {
   id: "workloads/claims-in-use-stay",
   kind: "always",
+  components: ["persistentvolume-binder"],
   summary: "A deleted claim stays until all pods that had it are gone, including completed ones.",
   source:
     "kubernetes pkg/controller/volume/pvcprotection, podUsesPVCForDeletion; concepts, Storage Object in Use Protection",

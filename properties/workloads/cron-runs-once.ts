@@ -17,6 +17,7 @@ const FIRST_UNIX_MINUTE = 29_453_760;
 export const cronRunsOnce: ClusterProperty = {
   id: "workloads/cron-runs-once",
   kind: "always",
+  components: "cluster",
   summary: "A CronJob creates only one Job for each time of its schedule, and names it after that time.",
   source:
     "kubernetes pkg/controller/cronjob/cronjob_controllerv2.go, getJobName: the name follows from the scheduled time, so that AlreadyExists tells of an earlier try",

@@ -19,6 +19,7 @@ import { expectsUntil } from "./known-pods.ts";
 export const daemonPodsDeletedOnce: ClusterProperty = {
   id: "workloads/daemon-pods-deleted-once",
   kind: "always",
+  components: ["daemonset"],
   summary: "A DaemonSet's controller deletes each pod only once.",
   source:
     "kubernetes#78974: deleting terminating pods again; pkg/controller/daemon/daemon_controller.go, podsShouldBeOnNode",

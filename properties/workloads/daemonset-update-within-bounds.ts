@@ -28,6 +28,7 @@ import { nodeOf } from "./one-daemon-pod-on-a-node.ts";
 export const daemonSetUpdateWithinBounds: ClusterProperty = {
   id: "workloads/daemonset-update-within-bounds",
   kind: "always",
+  components: ["daemonset"],
   summary:
     "An update of a DaemonSet leaves at most maxUnavailable nodes without an available pod, and gives at most maxSurge nodes a second one.",
   source:

@@ -11,6 +11,7 @@ import { nodeOf } from "./one-daemon-pod-on-a-node.ts";
 export const daemonSetsConverge: ClusterProperty = {
   id: "workloads/daemonsets-converge",
   kind: "eventually",
+  components: "cluster",
   summary: "Each DaemonSet has one ready pod on each node where it may run and none elsewhere, and its status says so.",
   source:
     'kubernetes concepts, DaemonSet: "As nodes are added to the cluster, Pods are added to them. As nodes are removed from the cluster, those Pods are garbage collected"; kubernetes#78974',

@@ -15,6 +15,7 @@ const GRACE_US: Micros = 10_000_000;
 export const danglingDependentsGo: ClusterProperty = {
   id: "workloads/dangling-dependents-go",
   kind: "eventually",
+  components: "cluster",
   summary: "An object whose owners are all gone goes, too.",
   source:
     'kubernetes concepts, Garbage Collection: "Kubernetes checks for and deletes objects that no longer have owner references, like the pods left behind when you delete a ReplicaSet"; kubernetes#109748',

@@ -21,6 +21,7 @@ const GRACE_US: Micros = 10_000_000;
 export const deletedObjectsGo: ClusterProperty = {
   id: "workloads/deleted-objects-go",
   kind: "eventually",
+  components: ["kubelet"],
   summary: "A deleted object goes, unless a finalizer that is not Kubernetes' own holds it or what it waits for.",
   source: "kubernetes concepts, Finalizers; pkg/controller/namespace/deletion; kubernetes#77081, #36891, #109485",
   monitor(context) {

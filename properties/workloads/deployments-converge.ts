@@ -13,6 +13,7 @@ import { isObserved, podsOf, watchConvergence, whyNotObserved, whyNotReady } fro
 export const deploymentsConverge: ClusterProperty = {
   id: "workloads/deployments-converge",
   kind: "eventually",
+  components: "cluster",
   summary:
     "Each Deployment has all replicas in the ReplicaSet of its template and none in others, and its status says so.",
   source:

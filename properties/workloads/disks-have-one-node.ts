@@ -6,6 +6,7 @@ import { clusterLedgerOf } from "../cluster/ledger.ts";
 export const disksHaveOneNode: ClusterProperty = {
   id: "workloads/disks-have-one-node",
   kind: "always",
+  components: "cluster",
   summary: "A disk for one node at a time is never attached to two.",
   source: "kubernetes pkg/controller/volume/attachdetach/reconciler/reconciler.go, reportMultiAttachError",
   monitor(context) {

@@ -16,6 +16,7 @@ const WORKLOADS = ["deployments", "replicasets", "statefulsets", "daemonsets"];
 export const endStateIsDesired: ClusterProperty = {
   id: "workloads/end-state-is-desired",
   kind: "eventually",
+  components: "cluster",
   summary: "What runs on the nodes is what the objects that people wrote ask for.",
   source:
     "Sieve: the end state of a run with faults equals that of one without, but for fields that may differ; kubernetes concepts, Controllers: desired versus current state",

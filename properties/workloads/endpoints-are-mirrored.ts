@@ -14,6 +14,7 @@ import { runsController } from "./leaders.ts";
 export const endpointsAreMirrored: ClusterProperty = {
   id: "workloads/endpoints-are-mirrored",
   kind: "eventually",
+  components: "cluster",
   summary: "The EndpointSlices of a service without a selector have the addresses and ports of its Endpoints.",
   source: "kubernetes concepts, EndpointSlices: EndpointSlice mirroring; pkg/controller/endpointslicemirroring",
   monitor(context) {

@@ -11,6 +11,7 @@ import { controllerOf, isDeleting, isReady, isTerminal, namespaceOf, selects, ui
 export const endpointsFollowPods: ClusterProperty = {
   id: "workloads/endpoints-follow-pods",
   kind: "eventually",
+  components: "cluster",
   summary: "A service's EndpointSlices have exactly its current pods, each as ready as the pod is.",
   source:
     "kubernetes staging/src/k8s.io/endpointslice/utils.go, ShouldPodBeInEndpoints, podToEndpoint; kubernetes#50067, #125638, #47711, #85353",

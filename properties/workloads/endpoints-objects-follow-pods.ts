@@ -14,6 +14,7 @@ import { runsController } from "./leaders.ts";
 export const endpointsObjectsFollowPods: ClusterProperty = {
   id: "workloads/endpoints-objects-follow-pods",
   kind: "eventually",
+  components: "cluster",
   summary: "A service with a selector has Endpoints with exactly its current pods, and they go with the service.",
   source: "kubernetes pkg/controller/endpoint/endpoints_controller.go, syncService",
   monitor(context) {

@@ -25,6 +25,7 @@ import { leadersOf } from "../controllers/leaders.ts";
 export const evictionRespectsBudget: ClusterProperty = {
   id: "workloads/eviction-respects-budget",
   kind: "always",
+  components: ["apiserver"],
   summary:
     "Each eviction uses up one that a disruption budget allows, and the budget remembers it until the pod is gone.",
   source:

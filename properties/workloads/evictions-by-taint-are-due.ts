@@ -14,6 +14,7 @@ const REASON = "DeletionByTaintManager";
 export const evictionsByTaintAreDue: ClusterProperty = {
   id: "workloads/evictions-by-taint-are-due",
   kind: "always",
+  components: ["taint-eviction"],
   summary: "A pod is evicted only while its node has a taint that the pod does not tolerate for ever.",
   source: "kubernetes pkg/controller/tainteviction/taint_eviction.go, processPodOnNode; kubernetes#90794",
   monitor(context) {

@@ -18,6 +18,7 @@ const FAILED_MAX = 2;
 export const failedDaemonsWait: ClusterProperty = {
   id: "workloads/failed-daemons-wait",
   kind: "always",
+  components: "cluster",
   summary: "A DaemonSet's controller creates no pod on a node where more than two failed ones are left.",
   source:
     'kubernetes pkg/controller/daemon/daemon_controller.go, podsShouldBeOnNode: "We need to avoid hot looping and backoff"; kubernetes#65240, kubernetes#124388',

@@ -21,6 +21,7 @@ const READ_US: Micros = 30_000_000;
 export const gcSparesLiveOwners: ClusterProperty = {
   id: "workloads/gc-spares-live-owners",
   kind: "always",
+  components: ["garbage-collector"],
   summary: "The garbage collector deletes no object with a live owner, even if the object got that owner just now.",
   source:
     'kubernetes pkg/controller/garbagecollector/garbagecollector.go, attemptToDeleteItem: "if len(solid) != 0, only delete the references to absent owners"; kubernetes#88097, #65200, #92743',

@@ -41,6 +41,7 @@ const SETTLED_US: Micros = 4_000_000;
 export const jobCountsOnce: ClusterProperty = {
   id: "workloads/job-counts-once",
   kind: "always",
+  components: "cluster",
   summary: "A Job counts each pod once, never counts down, and requests no pod beyond what is left to do.",
   source:
     "kubernetes pkg/controller/job/job_controller.go, trackJobStatusAndRemoveFinalizers, manageJob; KEP-2307; kubernetes#105200, #99963, #109485",

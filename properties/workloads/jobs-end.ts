@@ -39,6 +39,7 @@ const KEPT_US: Micros = 10_000_000;
 export const jobsEnd: ClusterProperty = {
   id: "workloads/jobs-end",
   kind: "eventually",
+  components: "cluster",
   summary: "A Job whose programs end completes or fails, and then none of its pods keeps the Job's finalizer.",
   source:
     'kubernetes concepts, Job: "A Job creates one or more Pods and will continue to retry execution of the Pods until a specified number of them successfully terminate"; kubernetes#78721, #125410, #109485',

@@ -19,6 +19,7 @@ const LOOKS = 8;
 export const lostNodesHaveNoReadyPods: ClusterProperty = {
   id: "workloads/lost-nodes-have-no-ready-pods",
   kind: "always",
+  components: "cluster",
   summary: "The leading controller marks pods as not ready once it has found their node unknown for long enough.",
   source:
     "kubernetes pkg/controller/nodelifecycle/node_lifecycle_controller.go, monitorNodeHealth: MarkPodsNotReady; kubernetes#50067",

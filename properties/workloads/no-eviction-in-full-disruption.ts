@@ -19,6 +19,7 @@ import { evicts, taintChangeOf, taintsOf } from "./lifecycle/taint-changes.ts";
 export const noEvictionInFullDisruption: ClusterProperty = {
   id: "workloads/no-eviction-in-full-disruption",
   kind: "always",
+  components: ["node-lifecycle"],
   summary: "No node is tainted for eviction while no node is ready; otherwise at most one per zone and interval is.",
   source:
     'kubernetes pkg/controller/nodelifecycle/node_lifecycle_controller.go, handleDisruption: "We\'re switching to full disruption mode: stop all evictions"; --node-eviction-rate 0.1; kubernetes#28832, #77864',

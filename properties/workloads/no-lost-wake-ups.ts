@@ -24,6 +24,7 @@ const AT_ONCE: Micros = Number.NEGATIVE_INFINITY;
 export const noLostWakeUps: ClusterProperty = {
   id: "workloads/no-lost-wake-ups",
   kind: "always",
+  components: "cluster",
   summary:
     "A controller manager, a scheduler or a proxy begins queued work at once, or has a timer for when it is due.",
   source:

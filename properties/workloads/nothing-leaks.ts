@@ -10,6 +10,7 @@ import { conditionOf, isTerminal, joinKey, namespaceOf } from "../cluster/object
 export const nothingLeaks: ClusterProperty = {
   id: "workloads/nothing-leaks",
   kind: "eventually",
+  components: "cluster",
   summary: "No container, address, volume or eviction of an object that is gone is left.",
   source:
     'kubernetes pkg/kubelet/kubelet_pods.go, HandlePodCleanups: "stop the workers for no-longer existing pods ... cleanup orphaned pods"; pkg/controller/volume/persistentvolume, syncVolume; pkg/controller/disruption, buildDisruptedPodMap',

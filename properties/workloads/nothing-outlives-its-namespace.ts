@@ -24,6 +24,7 @@ const KNOWN_US: Micros = 2_000_000;
 export const nothingOutlivesItsNamespace: ClusterProperty = {
   id: "workloads/nothing-outlives-its-namespace",
   kind: "eventually",
+  components: "cluster",
   summary: "A deleted namespace goes, and nothing in it is left.",
   source:
     'kubernetes concepts, Namespaces; pkg/controller/namespace/deletion: "deletes all objects in the given namespace"; kubernetes#36891',

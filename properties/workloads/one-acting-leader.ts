@@ -16,6 +16,7 @@ const EXEMPTING_FAULTS: readonly string[] = ["pause", "slow", "clockRate"];
 export const oneActingLeader: ClusterProperty = {
   id: "workloads/one-acting-leader",
   kind: "always",
+  components: "cluster",
   summary: "Only the holder of the leader election's lease writes.",
   source:
     'kubernetes client-go tools/leaderelection/leaderelection.go: tolerant to clock skew, not to skew rate: "RenewDeadline/LeaseDuration must bound the ratio of the slowest to the fastest"; kubernetes#23731, #125761',

@@ -10,6 +10,7 @@ import { checkCreations } from "./known-pods.ts";
 export const oneDaemonPodOnANode: ClusterProperty = {
   id: "workloads/one-daemon-pod-on-a-node",
   kind: "always",
+  components: ["daemonset"],
   summary: "A DaemonSet's controller requests no second pod on a node, except to surge.",
   source:
     'kubernetes concepts, DaemonSet: "A DaemonSet ensures that all (or some) Nodes run a copy of a Pod"; pkg/controller/daemon/daemon_controller.go, podsShouldBeOnNode; kubernetes#14528',

@@ -21,6 +21,7 @@ const STORAGE_CLASS = "disk";
 export const operatorDatabasesConverge: ClusterProperty = {
   id: "workloads/operator-databases-converge",
   kind: "eventually",
+  components: "cluster",
   summary: "Each database of an operator has its instances and no others, each with a claim of the wanted size.",
   source:
     "Sieve: the end state with faults equals that without; rabbitmq cluster-operator#782, cassandra-operator#398; Kubernetes documentation, Operator pattern",

@@ -12,6 +12,7 @@ import { databaseNameOf } from "./databases.ts";
 export const operatorSparesWantedClaims: ClusterProperty = {
   id: "workloads/operator-spares-wanted-claims",
   kind: "always",
+  components: "cluster",
   summary: "An operator deletes no claim that its database still wants.",
   source: "cassandra-operator#402: a claim that is in use is deleted for a deletionTimestamp of long ago; Sieve",
   monitor(context) {

@@ -16,6 +16,7 @@ import { awaits, GARBAGE_COLLECTOR, ORPHAN } from "./lifecycle/owners.ts";
 export const orphansAreKept: ClusterProperty = {
   id: "workloads/orphans-are-kept",
   kind: "always",
+  components: ["garbage-collector"],
   summary: "The garbage collector keeps objects whose owner was deleted with the propagation policy Orphan.",
   source:
     'kubernetes concepts, Garbage Collection: "Kubernetes leaves behind orphaned objects"; pkg/controller/garbagecollector, attemptToOrphan; kubernetes#26120',

@@ -15,6 +15,7 @@ export const LIFECYCLE_TAINTS: readonly string[] = [NOT_READY_TAINT, UNREACHABLE
 export const recoveredNodesAreUntainted: ClusterProperty = {
   id: "workloads/recovered-nodes-are-untainted",
   kind: "eventually",
+  components: "cluster",
   summary: "A node whose kubelet is up is ready, and has no taint left from when it was not.",
   source:
     "kubernetes pkg/controller/nodelifecycle/node_lifecycle_controller.go, processTaintBaseEviction, markNodeAsReachable; pkg/controller/tainteviction",

@@ -18,6 +18,7 @@ const TRIES_MAX = 5;
 export const refusedTaintsAreTriedAgain: ClusterProperty = {
   id: "workloads/refused-taints-are-tried-again",
   kind: "always",
+  components: "cluster",
   summary: "A controller whose change of a node's taints meets a conflict asks for that node again in the same sync.",
   source: "kubernetes pkg/controller/controller_utils.go, AddOrUpdateTaintOnNode: RetryOnConflict(UpdateTaintBackoff)",
   monitor: eachSession((session) => {

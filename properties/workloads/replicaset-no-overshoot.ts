@@ -13,6 +13,7 @@ import { checkCreations } from "./known-pods.ts";
 export const replicaSetNoOvershoot: ClusterProperty = {
   id: "workloads/replicaset-no-overshoot",
   kind: "always",
+  components: ["replicaset"],
   summary: "A ReplicaSet's controller requests no pod beyond the replicas, and none for a set that is being deleted.",
   source:
     'kubernetes pkg/controller/replicaset/replica_set.go, manageReplicas, and controller_utils.go, ControllerExpectations: "the controller will not act before its expectations are met or expired"; kubernetes#41675, #57191',

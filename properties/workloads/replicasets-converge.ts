@@ -8,6 +8,7 @@ import { isObserved, podsOf, watchConvergence, whyNotAllReady, whyNotObserved } 
 export const replicaSetsConverge: ClusterProperty = {
   id: "workloads/replicasets-converge",
   kind: "eventually",
+  components: "cluster",
   summary: "Each ReplicaSet has its pods, all of them ready, and its status says so.",
   source:
     'kubernetes concepts, ReplicaSet: "A ReplicaSet\'s purpose is to maintain a stable set of replica Pods running at any given time"; Anvil, eventually stable reconciliation',

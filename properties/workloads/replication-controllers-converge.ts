@@ -10,6 +10,7 @@ import { whyPending } from "./replicasets-converge.ts";
 export const replicationControllersConverge: ClusterProperty = {
   id: "workloads/replication-controllers-converge",
   kind: "eventually",
+  components: "cluster",
   summary:
     "Each ReplicationController owns the pods that it selects, has enough of them ready, and its status says so.",
   source:

@@ -15,6 +15,7 @@ import { checkRequests, membersIn } from "./apps/workload-syncs.ts";
 export const rollingUpdateWithinBounds: ClusterProperty = {
   id: "workloads/rolling-update-within-bounds",
   kind: "always",
+  components: ["deployment"],
   summary:
     "A rollout creates at most replicas + maxSurge pods, and leaves at least replicas - maxUnavailable available.",
   source:

@@ -16,6 +16,7 @@ import { createdBy } from "./apps/workload-syncs.ts";
 export const slicesAreMadeOnce: ClusterProperty = {
   id: "workloads/slices-are-made-once",
   kind: "always",
+  components: "cluster",
   summary: "A controller that was told of an EndpointSlice it made creates no second one with the same endpoint.",
   source: "kubernetes staging/src/k8s.io/endpointslice/util/endpointslice_tracker.go, StaleSlices; kubernetes#99345",
   monitor: eachSession((session) => {

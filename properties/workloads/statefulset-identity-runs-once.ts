@@ -14,6 +14,7 @@ import { runningLedgerOf } from "../cluster/running.ts";
 export const statefulSetIdentityRunsOnce: ClusterProperty = {
   id: "workloads/statefulset-identity-runs-once",
   kind: "always",
+  components: "cluster",
   summary: "At most one pod of a StatefulSet's identity runs, unless a person gave the other one up.",
   source:
     'kubernetes tasks, Force Delete StatefulSet Pods: "StatefulSet ensures that, at any time, there is at most one Pod with a given identity running in a cluster"; kubernetes#59848, #35145',

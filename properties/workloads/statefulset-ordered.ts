@@ -14,6 +14,7 @@ import { checkRequests, createdBy, deletedBy } from "./apps/workload-syncs.ts";
 export const statefulSetOrdered: ClusterProperty = {
   id: "workloads/statefulset-ordered",
   kind: "always",
+  components: ["statefulset"],
   summary:
     "A StatefulSet creates pods from the lowest ordinal up, each when those below are available, and removes the highest first.",
   source:

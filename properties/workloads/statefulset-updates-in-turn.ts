@@ -25,6 +25,7 @@ import { checkRequests, deletedBy } from "./apps/workload-syncs.ts";
 export const statefulSetUpdatesInTurn: ClusterProperty = {
   id: "workloads/statefulset-updates-in-turn",
   kind: "always",
+  components: ["statefulset"],
   summary: "An update of a StatefulSet takes the next pod only when those above it are updated and available.",
   source:
     'kubernetes tutorials, StatefulSet Basics: "it will wait until an updated Pod is Running and Ready prior to updating its predecessor"; kubernetes#112307, kubernetes#119234',

@@ -14,6 +14,7 @@ import { isObserved, podsOf, watchConvergence, whyNotObserved, whyNotReady } fro
 export const statefulSetsConverge: ClusterProperty = {
   id: "workloads/statefulsets-converge",
   kind: "eventually",
+  components: "cluster",
   summary: "Each StatefulSet has its ordinals and no others, all ready, with their claims and the right revision.",
   source:
     "kubernetes pkg/controller/statefulset/stateful_set_control.go, updateStatefulSet; Anvil; kubernetes#67250, #70442",

@@ -8,6 +8,7 @@ import type { ClusterProperty } from "../cluster/cluster-property.ts";
 export const statusesAreValid: ClusterProperty = {
   id: "workloads/statuses-are-valid",
   kind: "always",
+  components: ["pod-garbage-collector", "persistentvolume-binder"],
   summary: "No controller writes a status that the API refuses as invalid.",
   source: "kubernetes pkg/apis/batch/validation/validation.go, validateJobStatus; kubernetes#139428",
   monitor(context) {

@@ -15,6 +15,7 @@ import { checkRequests, updatedBy } from "./apps/workload-syncs.ts";
 export const updatesEndAvailable: ClusterProperty = {
   id: "workloads/updates-end-available",
   kind: "always",
+  components: "cluster",
   summary: "A StatefulSet reports an update as done exactly when all of its pods are updated and available.",
   source:
     'kubernetes concepts, StatefulSet, minReadySeconds: "This is used to check progression of a rollout"; API, StatefulSetStatus: currentRevision; kubernetes#136831, kubernetes#73492',

@@ -38,6 +38,7 @@ const OSCILLATION_US: Micros = 25_000_000;
 export const writesCease: ClusterProperty = {
   id: "workloads/writes-cease",
   kind: "eventually",
+  components: "cluster",
   summary: "When nobody asks for anything, writing stops, except for signs of life.",
   source: "Kivi: no oscillation; Anvil: eventually stable reconciliation, once reached it stays",
   monitor(context) {

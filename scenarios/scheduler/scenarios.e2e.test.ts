@@ -10,7 +10,7 @@ const named = describeScenarios(schedulerSuite, here);
 
 test.each(filesIn(here, /\.yaml$/).map((file) => basename(file, ".yaml")))("%s is shown to reach something", (name) => {
   const { scenario } = named(name);
-  // A component run records no situations, so only its violation shows that it does something.
+  // A component run may have no situations, so its violation shows that it does something.
   if ("component" in scenario) expect(scenario.expect?.verdict).toBe("violated");
   else expect(scenario.expect?.reached ?? []).not.toEqual([]);
 });

@@ -44,6 +44,7 @@ export const RUNTIME_CLASSES: Check = {
 export const podsFollowTheirRuntimeClasses: ClusterProperty = {
   id: "apiserver/admission/pods-follow-their-runtime-classes",
   kind: "always",
+  components: ["apiserver"],
   summary:
     "A new pod is refused exactly if its runtime class is missing, or it contradicts the class's overhead or node selector. It gets both, and tolerates what it or its class tolerates, without a redundant toleration.",
   source: "kubernetes concepts, Runtime Class; Pod Overhead; plugin/pkg/admission/runtimeclass",

@@ -10,6 +10,7 @@ import { watchesSoonBack } from "./watches-soon-back.ts";
 const SITUATIONS: readonly Situation[] = [
   {
     id: "apiserver/sometimes/watch-too-old",
+    components: ["apiserver", "replicaset", "deployment", "statefulset", "daemonset", "job", "garbage-collector"],
     source: "kubernetes apiserver storage/cacher: 410 Gone, below the oldest event of the ring; client-go relists",
     watch: (reach) => ({
       concerns: { changes: [], messages: ["apiWatchEnd"], notes: [] },
@@ -20,6 +21,7 @@ const SITUATIONS: readonly Situation[] = [
   },
   {
     id: "apiserver/sometimes/stale-list-served",
+    components: ["apiserver"],
     source: 'kubernetes api-concepts: resourceVersion="0" "may be stale"',
     watch(reach, context) {
       const ledger = clusterLedgerOf(context);
@@ -41,6 +43,18 @@ const SITUATIONS: readonly Situation[] = [
   },
   {
     id: "apiserver/sometimes/conflict-answered",
+    components: [
+      "apiserver",
+      "replicaset",
+      "deployment",
+      "statefulset",
+      "daemonset",
+      "job",
+      "cronjob",
+      "node-lifecycle",
+      "persistentvolume-binder",
+      "kubelet",
+    ],
     source: "kubernetes api-conventions: 409 Conflict, the object has been modified",
     calls: (reach) => ({
       answered(_call, response) {
@@ -50,6 +64,7 @@ const SITUATIONS: readonly Situation[] = [
   },
   {
     id: "apiserver/sometimes/uid-precondition-failed",
+    components: ["apiserver"],
     source: "kubernetes apiserver registry/rest/delete.go: Precondition failed: UID in precondition",
     calls: (reach) => ({
       answered({ request }, response) {
@@ -60,6 +75,7 @@ const SITUATIONS: readonly Situation[] = [
   },
   {
     id: "apiserver/sometimes/write-done-and-answer-lost",
+    components: "cluster",
     source: "a request is applied and its reply lost; client-go does not know what became of it",
     calls(reach, calls) {
       /** For each client and object, the revision at which the client requested the object's creation. */
@@ -78,6 +94,7 @@ const SITUATIONS: readonly Situation[] = [
   },
   {
     id: "apiserver/sometimes/finalizer-held-deletion",
+    components: ["apiserver", "garbage-collector", "persistentvolume-binder"],
     source: "kubernetes concepts, Finalizers",
     changes: [
       "*",
@@ -91,6 +108,7 @@ const SITUATIONS: readonly Situation[] = [
   },
   {
     id: "apiserver/sometimes/name-came-back",
+    components: ["apiserver", "replicaset", "statefulset", "daemonset", "job", "taint-eviction", "kubelet"],
     source: "an object is recreated under a name that another had: a watch must not take it for that",
     watch(reach, context) {
       const ledger = clusterLedgerOf(context);

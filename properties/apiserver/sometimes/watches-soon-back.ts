@@ -10,6 +10,7 @@ const SOON_US: Micros = 1_000_000;
  */
 export const watchesSoonBack: Situation = {
   id: "apiserver/sometimes/watches-soon-back",
+  components: "cluster",
   source: "client-go tools/cache/reflector.go, watch: after EOF it watches again from the version seen last, at once",
   watch(reach, { processes, now }) {
     /** Informers without a watch, by process and resource. */

@@ -3,6 +3,7 @@ import type { EndpointSlice, Service } from "../../../models/machinery/kinds/ind
 import type { ProxyState } from "../../../models/proxy/types.ts";
 import { serviceOfSlice } from "../../cluster/address-rows.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
+import type { Components } from "../../cluster/components.ts";
 import type { Change } from "../../cluster/ledger.ts";
 import { type Situation, sometimes } from "../../cluster/situation.ts";
 import { sliceLedgerOf } from "../slices.ts";
@@ -12,8 +13,9 @@ import { serviceOfPlan } from "../targets.ts";
  * Defines a coverage goal (a situation) that is reached when a process emits the note with the given name. A note is a
  * marker by which a model reports that it has applied a rule.
  */
-const noted = (id: string, note: string, source: string): Situation => ({
+const noted = (id: string, components: Components, note: string, source: string): Situation => ({
   id: `network/sometimes/${id}`,
+  components,
   source,
   watch: (reach) => ({
     concerns: { changes: [], messages: [], notes: [note] },
@@ -26,34 +28,71 @@ const noted = (id: string, note: string, source: string): Situation => ({
 const SITUATIONS: readonly Situation[] = [
   noted(
     "flow-to-a-removed-endpoint-cleared",
+    ["proxy"],
     "proxy/conntrack/flow-to-a-removed-endpoint-cleared",
     "kubernetes pkg/proxy/conntrack/cleanup.go",
   ),
-  noted("flow-without-a-target-cleared", "proxy/conntrack/flow-without-a-target-cleared", "kubernetes#105657"),
-  noted("rejected-without-endpoints", "proxy/packet/rejected-no-endpoints", "kubernetes pkg/proxy/iptables/proxier.go"),
-  noted("flow-followed", "proxy/packet/follows-its-flow", "Linux conntrack"),
-  noted("chosen-by-affinity", "proxy/packet/endpoint-by-affinity", "sessionAffinity ClientIP"),
-  noted("dropped-without-a-local-endpoint", "proxy/packet/dropped-no-local-endpoints", "externalTrafficPolicy Local"),
-  noted("flow-of-a-removed-service-cleared", "proxy/conntrack/flow-of-a-removed-service-cleared", "deleted services"),
-  noted("proxy-started-on-its-rules", "proxy/boot/rules-and-flows-are-there", "rules outlive kube-proxy"),
-  noted("sync-put-off", "proxy/sync/waits-for-the-least-interval", "kube-proxy minSyncPeriod"),
-  noted("address-of-nobody-asked", "runtime/packet/no-such-address", "a dead endpoint is still in the rules"),
-  noted("refused", "traffic/refused", "a service without endpoints, or a pod that does not listen"),
-  noted("timed-out", "traffic/timed-out", "what is lost has no answer"),
-  noted("no-such-name", "traffic/no-such-name", "a headless service without ready endpoints has no address"),
-  noted("source-not-allowed", "proxy/packet/dropped-source-not-allowed", "loadBalancerSourceRanges"),
-  noted("load-balancer-told", "controllers/service-lb/address-told", "cloud-provider controllers/service"),
-  noted("connection-reset", "traffic/reset", "a pod's successor has its address"),
-  noted("host-restarted-with-rules", "proxy/boot/the-host-was-restarted", "a kernel that starts has no rules"),
-  noted("range-changed-in-between", "apiserver/allocation/range-changed-in-between", "kubernetes#43233"),
-  noted("allocation-refused", "apiserver/allocation/refused", "kubernetes pkg/registry/core/service/storage/alloc.go"),
-  noted("allocation-given-back", "apiserver/allocation/given-back-unused", "transaction.go, Revert"),
-  noted("allocated-for-a-service-under-way", "apiserver/allocation/may-have-leaked", "kubernetes#37488"),
-  noted("leak-freed", "apiserver/allocation/leak-freed", "repair.go, numRepairsBeforeLeakCleanup"),
-  noted("block-of-a-node-given-back", "controllers/node-ipam/released-with-its-node", "kubernetes#21458"),
-  noted("node-with-another-block", "runtime/network/other-block", "kindnet: a node that was made anew"),
+  noted(
+    "flow-without-a-target-cleared",
+    ["proxy"],
+    "proxy/conntrack/flow-without-a-target-cleared",
+    "kubernetes#105657",
+  ),
+  noted(
+    "rejected-without-endpoints",
+    ["proxy"],
+    "proxy/packet/rejected-no-endpoints",
+    "kubernetes pkg/proxy/iptables/proxier.go",
+  ),
+  noted("flow-followed", ["proxy"], "proxy/packet/follows-its-flow", "Linux conntrack"),
+  noted("chosen-by-affinity", ["proxy"], "proxy/packet/endpoint-by-affinity", "sessionAffinity ClientIP"),
+  noted(
+    "dropped-without-a-local-endpoint",
+    ["proxy"],
+    "proxy/packet/dropped-no-local-endpoints",
+    "externalTrafficPolicy Local",
+  ),
+  noted(
+    "flow-of-a-removed-service-cleared",
+    ["proxy"],
+    "proxy/conntrack/flow-of-a-removed-service-cleared",
+    "deleted services",
+  ),
+  noted("proxy-started-on-its-rules", "cluster", "proxy/boot/rules-and-flows-are-there", "rules outlive kube-proxy"),
+  noted("sync-put-off", ["proxy"], "proxy/sync/waits-for-the-least-interval", "kube-proxy minSyncPeriod"),
+  noted(
+    "address-of-nobody-asked",
+    "cluster",
+    "runtime/packet/no-such-address",
+    "a dead endpoint is still in the rules",
+  ),
+  noted("refused", ["proxy"], "traffic/refused", "a service without endpoints, or a pod that does not listen"),
+  noted("timed-out", ["proxy"], "traffic/timed-out", "what is lost has no answer"),
+  noted("no-such-name", "cluster", "traffic/no-such-name", "a headless service without ready endpoints has no address"),
+  noted("source-not-allowed", ["proxy"], "proxy/packet/dropped-source-not-allowed", "loadBalancerSourceRanges"),
+  noted("load-balancer-told", "cluster", "controllers/service-lb/address-told", "cloud-provider controllers/service"),
+  noted("connection-reset", "cluster", "traffic/reset", "a pod's successor has its address"),
+  noted(
+    "host-restarted-with-rules",
+    "cluster",
+    "proxy/boot/the-host-was-restarted",
+    "a kernel that starts has no rules",
+  ),
+  noted("range-changed-in-between", "cluster", "apiserver/allocation/range-changed-in-between", "kubernetes#43233"),
+  noted(
+    "allocation-refused",
+    "cluster",
+    "apiserver/allocation/refused",
+    "kubernetes pkg/registry/core/service/storage/alloc.go",
+  ),
+  noted("allocation-given-back", "cluster", "apiserver/allocation/given-back-unused", "transaction.go, Revert"),
+  noted("allocated-for-a-service-under-way", "cluster", "apiserver/allocation/may-have-leaked", "kubernetes#37488"),
+  noted("leak-freed", "cluster", "apiserver/allocation/leak-freed", "repair.go, numRepairsBeforeLeakCleanup"),
+  noted("block-of-a-node-given-back", "cluster", "controllers/node-ipam/released-with-its-node", "kubernetes#21458"),
+  noted("node-with-another-block", "cluster", "runtime/network/other-block", "kindnet: a node that was made anew"),
   {
     id: "network/sometimes/block-chosen-by-a-later-leader",
+    components: "cluster",
     source: "kubernetes pkg/controller/nodeipam/ipam/range_allocator.go: a new leader knows only the stored blocks",
     watch(reach) {
       const note = "controllers/node-ipam/block-allocated";
@@ -70,6 +109,7 @@ const SITUATIONS: readonly Situation[] = [
   },
   {
     id: "network/sometimes/answered-by-no-endpoint",
+    components: "cluster",
     source: "a request that goes to a wrong endpoint is an observation",
     watch(reach, context) {
       const slices = sliceLedgerOf(context);
@@ -88,6 +128,7 @@ const SITUATIONS: readonly Situation[] = [
   },
   {
     id: "network/sometimes/address-in-two-slices",
+    components: "cluster",
     source: "kubernetes#135593",
     watch(reach, context) {
       const slices = sliceLedgerOf(context);
@@ -100,6 +141,7 @@ const SITUATIONS: readonly Situation[] = [
   },
   {
     id: "network/sometimes/only-near-endpoints-used",
+    components: ["proxy"],
     source: "kubernetes pkg/proxy/topology.go, topologyModeFromHints",
     watch(reach, context) {
       const slices = sliceLedgerOf(context);
@@ -119,6 +161,7 @@ const SITUATIONS: readonly Situation[] = [
   },
   {
     id: "network/sometimes/service-made-again",
+    components: ["endpointslice", "endpointslice-mirroring"],
     source: "kubernetes#47711",
     changes: [
       "services",
@@ -128,6 +171,7 @@ const SITUATIONS: readonly Situation[] = [
   },
   {
     id: "network/sometimes/endpoints-come-and-go",
+    components: ["endpointslice", "endpointslice-mirroring"],
     source: "kubernetes#110301: the last endpoint's removal",
     watch(reach, context) {
       const slices = sliceLedgerOf(context);
@@ -145,6 +189,7 @@ const SITUATIONS: readonly Situation[] = [
   },
   {
     id: "network/sometimes/type-of-a-service-changed",
+    components: "cluster",
     source: "kubernetes pkg/registry/core/service/strategy.go, dropTypeDependentFields",
     changes: [
       "services",

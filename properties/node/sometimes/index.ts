@@ -10,21 +10,25 @@ const waits = (reason: string, { after }: Change<Pod>) =>
 const SITUATIONS: readonly Situation[] = [
   {
     id: "node/sometimes/container-crash-looped",
+    components: ["kubelet"],
     source: "kubernetes concepts, Pod Lifecycle: CrashLoopBackOff",
     changes: ["pods", (change: Change<Pod>) => waits("CrashLoopBackOff", change)],
   },
   {
     id: "node/sometimes/image-pull-backed-off",
+    components: ["kubelet"],
     source: "kubernetes concepts, Images: ImagePullBackOff",
     changes: ["pods", (change: Change<Pod>) => waits("ImagePullBackOff", change)],
   },
   {
     id: "node/sometimes/container-restarted",
+    components: ["kubelet"],
     source: "kubernetes concepts, Pod Lifecycle: restartPolicy",
     changes: ["pods", ({ after }: Change<Pod>) => containersOf(after).some(({ restartCount }) => restartCount > 0)],
   },
   {
     id: "node/sometimes/readiness-lost",
+    components: ["kubelet"],
     source: "kubernetes pkg/kubelet/prober: a readiness probe fails after it has succeeded",
     changes: [
       "pods",
@@ -34,6 +38,7 @@ const SITUATIONS: readonly Situation[] = [
   },
   {
     id: "node/sometimes/pod-rejected",
+    components: ["kubelet"],
     source: "kubernetes pkg/kubelet/lifecycle/predicate.go: OutOfcpu, OutOfmemory, OutOfpods",
     changes: [
       "pods",
@@ -43,6 +48,7 @@ const SITUATIONS: readonly Situation[] = [
   },
   {
     id: "node/sometimes/pod-evicted-under-pressure",
+    components: ["kubelet"],
     source: "kubernetes pkg/kubelet/eviction: Evicted",
     changes: [
       "pods",
@@ -51,6 +57,7 @@ const SITUATIONS: readonly Situation[] = [
   },
   {
     id: "node/sometimes/kubelet-restarted-with-pods",
+    components: ["kubelet"],
     source: "kubernetes pkg/kubelet: a kubelet that starts finds containers that run",
     watch(reach, { processes }) {
       return {
@@ -66,6 +73,7 @@ const SITUATIONS: readonly Situation[] = [
   },
   {
     id: "node/sometimes/runtime-restarted-with-containers",
+    components: ["kubelet"],
     source: "docker: containers go with the daemon, unless live-restore; others outlive it",
     watch(reach) {
       return {
@@ -78,6 +86,7 @@ const SITUATIONS: readonly Situation[] = [
   },
   {
     id: "node/sometimes/container-created-and-never-started",
+    components: ["kubelet"],
     source: "kubernetes#118321: the runtime dies between creating and starting a container",
     watch(reach) {
       return {
@@ -90,6 +99,7 @@ const SITUATIONS: readonly Situation[] = [
   },
   {
     id: "node/sometimes/creation-given-up",
+    components: ["kubelet"],
     source: "containerd#4604: a creation takes longer than the kubelet waits",
     watch(reach) {
       return {
@@ -102,6 +112,7 @@ const SITUATIONS: readonly Situation[] = [
   },
   {
     id: "node/sometimes/pod-ended-on-its-own",
+    components: ["kubelet"],
     source: "kubernetes concepts, Pod Lifecycle: Succeeded",
     changes: ["pods", ({ after }: Change<Pod>) => phaseOf(after ?? ({} as Pod)) === "Succeeded"],
   },

@@ -3,7 +3,7 @@ import { SELECTED_NODE_ANNOTATION } from "../../../models/machinery/well-known.t
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import type { Change } from "../../cluster/ledger.ts";
 import { conditionOf } from "../../cluster/objects.ts";
-import { type Situation, sometimes } from "../../cluster/situation.ts";
+import { becomes, type Situation, sometimes } from "../../cluster/situation.ts";
 
 const scheduledOf = (pod: Pod | null) => conditionOf(pod?.status?.conditions, "PodScheduled");
 const nodeOf = (pod: Pod | null) => pod?.spec.nodeName ?? "";
@@ -15,7 +15,7 @@ const isBound = ({ before, after }: Change<Pod>) => before !== null && nodeOf(be
  * Defines a coverage goal (a situation) that is reached when a stored change of a pod satisfies the predicate `shows`.
  */
 function ofPods(name: string, source: string, shows: (change: Change<Pod>) => boolean): Situation {
-  return { id: `scheduler/sometimes/${name}`, source, changes: ["pods", shows] };
+  return { id: `scheduler/sometimes/${name}`, components: ["scheduler"], source, changes: ["pods", shows] };
 }
 
 /**
@@ -25,6 +25,7 @@ function ofPods(name: string, source: string, shows: (change: Change<Pod>) => bo
 function noted(name: string, source: string, note: string): Situation {
   return {
     id: `scheduler/sometimes/${name}`,
+    components: ["scheduler"],
     source,
     watch: (reach) => ({
       concerns: { changes: [], messages: [], notes: [note] },
@@ -51,12 +52,13 @@ const QUEUE = "kubernetes pkg/scheduler/backend/queue/scheduling_queue.go";
 const CYCLE = "kubernetes pkg/scheduler/schedule_one.go";
 
 const SITUATIONS: readonly Situation[] = [
-  ofPods(
-    "preempted",
-    PREEMPTION,
-    ({ after }) => conditionOf(after?.status?.conditions, "DisruptionTarget")?.reason === "PreemptionByScheduler",
+  ofPods("preempted", PREEMPTION, (change) =>
+    becomes(
+      change,
+      ({ status }) => conditionOf(status?.conditions, "DisruptionTarget")?.reason === "PreemptionByScheduler",
+    ),
   ),
-  ofPods("nominated", PREEMPTION, ({ after }) => nominatedOf(after) !== "" && nodeOf(after) === ""),
+  ofPods("nominated", PREEMPTION, (change) => becomes(change, (pod) => nominatedOf(pod) !== "" && nodeOf(pod) === "")),
   ofPods(
     "bound-where-nominated",
     PREEMPTION,
@@ -107,6 +109,7 @@ const SITUATIONS: readonly Situation[] = [
   refused("volume", "volumebinding", /persistent volume|PersistentVolume's node affinity/),
   {
     id: "scheduler/sometimes/node-came-back",
+    components: ["scheduler"],
     source: "kubernetes#63262",
     changes: [
       "nodes",
@@ -115,6 +118,7 @@ const SITUATIONS: readonly Situation[] = [
   },
   {
     id: "scheduler/sometimes/claim-promised-to-a-node",
+    components: ["scheduler"],
     source: "kubernetes pkg/scheduler/framework/plugins/volumebinding/binder.go, AnnSelectedNode",
     changes: [
       "persistentvolumeclaims",
@@ -124,6 +128,7 @@ const SITUATIONS: readonly Situation[] = [
   },
   {
     id: "scheduler/sometimes/another-took-over",
+    components: "cluster",
     source: "kubernetes client-go tools/leaderelection",
     changes: [
       "leases",
@@ -135,6 +140,7 @@ const SITUATIONS: readonly Situation[] = [
   },
   {
     id: "scheduler/sometimes/binding-refused",
+    components: ["scheduler"],
     source: "kubernetes pkg/registry/core/pod/storage/storage.go, BindingREST.assignPod",
     calls: (reach) => ({
       answered: ({ request }, response) => {

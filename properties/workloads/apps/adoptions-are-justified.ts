@@ -11,6 +11,7 @@ import { checkRequests } from "./workload-syncs.ts";
 export const adoptionsAreJustified: ClusterProperty = {
   id: "workloads/apps/adoptions-are-justified",
   kind: "always",
+  components: ["replicaset", "deployment", "statefulset", "daemonset"],
   summary:
     "A workload adopts only orphans that it selects, after the API has confirmed that it is not being deleted, and releases only what it does not select.",
   source: "kubernetes pkg/controller/controller_ref_manager.go, ClaimObject and RecheckDeletionTimestamp",

@@ -56,6 +56,7 @@ const AMBIGUOUS: Step["reasons"] = { AbleToScale: "SucceededGetScale", ScalingAc
 export const autoscalersFollowTheirMetrics: ClusterProperty = {
   id: "workloads/apps/autoscalers-follow-their-metrics",
   kind: "always",
+  components: ["horizontal-pod-autoscaler"],
   summary:
     "Each sync of an autoscaler sets exactly the replicas that its metrics, tolerance, stabilization windows, policies and limits give, and its status says so.",
   source: "kubernetes pkg/controller/podautoscaler/horizontal.go, reconcileAutoscaler",

@@ -15,6 +15,7 @@ const AUTOSCALERS = "horizontalpodautoscalers";
 export const autoscalersSyncPeriodically: ClusterProperty = {
   id: "workloads/apps/autoscalers-sync-periodically",
   kind: "always",
+  components: ["horizontal-pod-autoscaler"],
   summary:
     "The next sync of an autoscaler is planned at most one sync period after its last one, or after it was seen.",
   source: "kubernetes pkg/controller/podautoscaler/horizontal.go, enqueueHPA and processNextWorkItem",

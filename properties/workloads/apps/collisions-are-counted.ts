@@ -13,6 +13,7 @@ import { createdBy, followSyncs, reportSync, updatedBy } from "./workload-syncs.
 export const collisionsAreCounted: ClusterProperty = {
   id: "workloads/apps/collisions-are-counted",
   kind: "always",
+  components: ["deployment", "statefulset", "daemonset"],
   summary:
     "A workload raises its collisionCount by one exactly when it finds that another ReplicaSet or ControllerRevision has the name of its new one.",
   source:

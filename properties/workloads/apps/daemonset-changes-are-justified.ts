@@ -15,6 +15,7 @@ import { checkRequests, createdBy, deletedBy } from "./workload-syncs.ts";
 export const daemonSetChangesAreJustified: ClusterProperty = {
   id: "workloads/apps/daemonset-changes-are-justified",
   kind: "always",
+  components: ["daemonset"],
   summary:
     "A DaemonSet creates pods only on eligible nodes that need one. It deletes only pods that have ended, are misplaced or surplus, or are due for a rolling update.",
   source:

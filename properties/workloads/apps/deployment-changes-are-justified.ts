@@ -31,6 +31,7 @@ import { checkRequests, membersIn, updatedBy } from "./workload-syncs.ts";
 export const deploymentChangesAreJustified: ClusterProperty = {
   id: "workloads/apps/deployment-changes-are-justified",
   kind: "always",
+  components: ["deployment"],
   summary:
     "A Deployment creates one ReplicaSet for each template, scales in proportion, removes the oldest replicas first, does not roll out in a pause, and with Recreate waits for all old pods.",
   source: "kubernetes pkg/controller/deployment: sync.go, scale and getNewReplicaSet; recreate.go; rolling.go",

@@ -12,6 +12,7 @@ import { checkRequests, createdBy, updatedBy } from "./workload-syncs.ts";
 export const deploymentProgressIsReported: ClusterProperty = {
   id: "workloads/apps/deployment-progress-is-reported",
   kind: "always",
+  components: ["deployment"],
   summary:
     "The condition Progressing reports each progress and nothing else, completion only when complete, and a timeout only after the deadline and never in a pause.",
   source: "kubernetes pkg/controller/deployment/progress.go, syncRolloutStatus; sync.go, checkPausedConditions",

@@ -16,6 +16,7 @@ import { deletedBy, followSyncs, reportSync } from "./workload-syncs.ts";
 export const failedDaemonsBackOff: ClusterProperty = {
   id: "workloads/apps/failed-daemons-back-off",
   kind: "always",
+  components: ["daemonset"],
   summary: "A DaemonSet replaces failed pods on one node after a time that doubles with each failure.",
   source: "kubernetes pkg/controller/daemon/daemon_controller.go, podsShouldBeOnNode, failedPodsBackoff",
   monitor(context) {

@@ -26,6 +26,7 @@ import {
 export const failedSyncsWriteTheirStatus: ClusterProperty = {
   id: "workloads/apps/failed-syncs-write-their-status",
   kind: "always",
+  components: ["replicaset", "deployment", "statefulset", "daemonset"],
   summary:
     "A sync that fails to create or delete a pod, a claim or a ReplicaSet, or to scale down in a rolling update, still updates the status of its workload.",
   source:

@@ -40,6 +40,7 @@ import {
 export const historyIsKept: ClusterProperty = {
   id: "workloads/apps/history-is-kept",
   kind: "always",
+  components: ["deployment", "statefulset", "daemonset"],
   summary:
     "Each template gets one revision, with the next number. Only the oldest revisions beyond revisionHistoryLimit are deleted, all in one sync, and none that is in use.",
   source:

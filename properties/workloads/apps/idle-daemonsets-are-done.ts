@@ -20,6 +20,7 @@ import { hasRevision, historyLeft, REVISIONS, updateRevisionOf } from "./revisio
 export const idleDaemonSetsAreDone: ClusterProperty = {
   id: "workloads/apps/idle-daemonsets-are-done",
   kind: "always",
+  components: ["daemonset"],
   summary:
     "A DaemonSet for which no work is planned has a pod on each eligible node and no surplus one, can take no step of its update, and has a right status and history.",
   source: "kubernetes pkg/controller/daemon: syncDaemonSet and its event handlers; update.go, rollingUpdate",

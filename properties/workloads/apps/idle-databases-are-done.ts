@@ -11,6 +11,7 @@ const CLAIMS = "persistentvolumeclaims";
 export const idleDatabasesAreDone: ClusterProperty = {
   id: "workloads/apps/idle-databases-are-done",
   kind: "always",
+  components: "cluster",
   summary:
     "A database for which its operator plans no work has no instance to create, remove or restart, and has a right status.",
   source: "models/controllers/README.md, An operator of databases; rabbitmq cluster-operator#782",

@@ -34,6 +34,7 @@ const LATE_US: Micros = 3_000_000;
 export const idleDeploymentsAreDone: ClusterProperty = {
   id: "workloads/apps/idle-deployments-are-done",
   kind: "always",
+  components: ["deployment"],
   summary:
     "A Deployment for which no work is planned can take no step of its rollout, is scaled, has a right status and history, and has a timer for its progress deadline.",
   source: "kubernetes pkg/controller/deployment: syncDeployment and its event handlers; requeueStuckDeployment",

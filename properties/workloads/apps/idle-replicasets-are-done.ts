@@ -8,6 +8,7 @@ import { replicaSetCounts, sizeOf } from "./replicasets.ts";
 export const idleReplicaSetsAreDone: ClusterProperty = {
   id: "workloads/apps/idle-replicasets-are-done",
   kind: "always",
+  components: ["replicaset"],
   summary:
     "A ReplicaSet for which no work is planned has its number of pods, nothing to adopt or release, a right status, and a timer for the next pod that becomes available.",
   source: "kubernetes pkg/controller/replicaset/replica_set.go, syncReplicaSet and its event handlers",

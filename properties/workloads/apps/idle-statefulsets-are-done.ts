@@ -23,6 +23,7 @@ import {
 export const idleStatefulSetsAreDone: ClusterProperty = {
   id: "workloads/apps/idle-statefulsets-are-done",
   kind: "always",
+  components: ["statefulset"],
   summary:
     "A StatefulSet for which no work is planned can create, remove or update no further pod, and has a right status and history.",
   source: "kubernetes pkg/controller/statefulset: updateStatefulSet, syncStatefulSet and its event handlers",

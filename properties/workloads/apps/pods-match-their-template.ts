@@ -21,6 +21,7 @@ import { checkRequests, createdBy } from "./workload-syncs.ts";
 export const podsMatchTheirTemplate: ClusterProperty = {
   id: "workloads/apps/pods-match-their-template",
   kind: "always",
+  components: ["replicaset", "statefulset", "daemonset"],
   summary:
     "A new pod has its owner and the template of the right revision; in a StatefulSet also its identity and claims, in a DaemonSet its tolerations.",
   source:

@@ -11,6 +11,7 @@ import { checkRequests, createdBy, deletedBy, membersIn } from "./workload-syncs
 export const replicaSetChangesAreJustified: ClusterProperty = {
   id: "workloads/apps/replicaset-changes-are-justified",
   kind: "always",
+  components: ["replicaset"],
   summary:
     "A sync of a ReplicaSet creates only missing pods and deletes only surplus ones, within its burst, and begins no batch after a failed one.",
   source: "kubernetes pkg/controller/replicaset/replica_set.go, manageReplicas and slowStartBatch",

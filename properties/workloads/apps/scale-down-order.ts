@@ -12,6 +12,7 @@ import { deletedBy, membersIn, reportSync } from "./workload-syncs.ts";
 export const scaleDownOrder: ClusterProperty = {
   id: "workloads/apps/scale-down-order",
   kind: "always",
+  components: ["replicaset"],
   summary:
     "A ReplicaSet first deletes pods that are unbound, pending, not ready, cheap, on crowded nodes, recently ready, restarted or young, in this order.",
   source: "kubernetes pkg/controller/controller_utils.go, ActivePodsWithRanks",

@@ -15,6 +15,7 @@ import { checkRequests, createdBy, deletedBy, updatedBy } from "./workload-syncs
 export const statefulSetChangesAreJustified: ClusterProperty = {
   id: "workloads/apps/statefulset-changes-are-justified",
   kind: "always",
+  components: ["statefulset"],
   summary:
     "A StatefulSet creates only missing ordinals, after their claims, and replaces the missing claims of pending pods. It deletes only pods that have ended, are surplus or are due for an update, and gives claims the owner that their retention policy names.",
   source:

@@ -16,6 +16,7 @@ import { checkRequests, membersIn, updatedBy } from "./workload-syncs.ts";
 export const statusesMatchTheView: ClusterProperty = {
   id: "workloads/apps/statuses-match-the-view",
   kind: "always",
+  components: ["replicaset", "deployment", "statefulset", "daemonset"],
   summary:
     "Each status of a ReplicaSet, Deployment, StatefulSet or DaemonSet has the counts, revisions and conditions that its sync saw.",
   source: "kubernetes API, apps/v1: ReplicaSetStatus, DeploymentStatus, StatefulSetStatus, DaemonSetStatus",

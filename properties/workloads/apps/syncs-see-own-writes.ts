@@ -17,6 +17,7 @@ const CONTROLLERS = ["replicaset", "statefulset", "daemonset", "job"];
 export const syncsSeeOwnWrites: ClusterProperty = {
   id: "workloads/apps/syncs-see-own-writes",
   kind: "always",
+  components: ["replicaset", "statefulset", "daemonset", "job"],
   summary:
     "A ReplicaSet, StatefulSet, DaemonSet or Job is not worked on again before the caches show the pods and the status that its last sync wrote.",
   source:

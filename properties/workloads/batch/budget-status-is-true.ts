@@ -32,6 +32,7 @@ type Known = Pick<Poll, "view" | "wall" | "config">;
 export const budgetStatusIsTrue: ClusterProperty = {
   id: "workloads/batch/budget-status-is-true",
   kind: "always",
+  components: ["disruption"],
   summary: "A disruption budget's status has the numbers that its controller sees, and follows changes within seconds.",
   source:
     'kubernetes API, PodDisruptionBudgetStatus; tasks, Specifying a Disruption Budget: "Kubernetes rounds up to the nearest integer"; pkg/controller/disruption/disruption.go, trySync, failSafe',

@@ -7,6 +7,7 @@ import { beyondHistory, cronJobOf, jobsOf, latestRun } from "./cron-facts.ts";
 export const cronDeletesOldJobs: ClusterProperty = {
   id: "workloads/batch/cron-deletes-old-jobs",
   kind: "always",
+  components: ["cronjob"],
   summary: "A CronJob deletes only its oldest Jobs beyond the history limits, and active ones that a due run replaces.",
   source:
     'kubernetes API, CronJobSpec: successfulJobsHistoryLimit, failedJobsHistoryLimit; Replace: "cancels currently running job and replaces it with a new one"',

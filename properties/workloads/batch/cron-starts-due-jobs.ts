@@ -15,6 +15,7 @@ import { cronJobOf, intervalOf, isOver, isTooLate, latestRun, scheduledTimeOf } 
 export const cronStartsDueJobs: ClusterProperty = {
   id: "workloads/batch/cron-starts-due-jobs",
   kind: "always",
+  components: ["cronjob"],
   summary:
     "A CronJob starts a Job only for its latest due time, within the deadline, and as its concurrency policy allows.",
   source:

@@ -9,6 +9,7 @@ import { finalConditionOf } from "./job-facts.ts";
 export const cronStatusIsTrue: ClusterProperty = {
   id: "workloads/batch/cron-status-is-true",
   kind: "always",
+  components: ["cronjob"],
   summary:
     "A CronJob's status lists the Jobs that it started until they end, and the times of its last run and success.",
   source: "kubernetes API, CronJobStatus: active, lastScheduleTime, lastSuccessfulTime",

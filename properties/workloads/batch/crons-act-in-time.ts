@@ -24,6 +24,7 @@ import { finalConditionOf } from "./job-facts.ts";
 export const cronsActInTime: ClusterProperty = {
   id: "workloads/batch/crons-act-in-time",
   kind: "always",
+  components: ["cronjob"],
   summary: "Within seconds, a CronJob starts the run that is due, notes finished Jobs, and trims its history.",
   source:
     'kubernetes concepts, CronJob: "A CronJob creates a Job object approximately once per execution time of its schedule"; pkg/controller/cronjob/utils.go, nextScheduleTimeDuration',

@@ -10,6 +10,7 @@ import { watchExpectedActions } from "./expected-actions.ts";
 export const disruptionTargetsExpire: ClusterProperty = {
   id: "workloads/batch/disruption-targets-expire",
   kind: "always",
+  components: ["disruption"],
   summary:
     "A pod that was not disrupted after all loses the condition DisruptionTarget after a timeout, and no other does.",
   source:

@@ -28,6 +28,7 @@ const BUDGETS = "poddisruptionbudgets";
 export const evictionsAskTheBudget: ClusterProperty = {
   id: "workloads/batch/evictions-ask-the-budget",
   kind: "always",
+  components: ["apiserver"],
   summary:
     "An eviction marks and deletes a pod if its budget allows that or does not protect it, and is refused otherwise.",
   source:

@@ -22,6 +22,7 @@ const CONTROLLERS = [
 export const failedSyncsAreRetried: ClusterProperty = {
   id: "workloads/batch/failed-syncs-are-retried",
   kind: "always",
+  components: ["replicaset", "deployment", "statefulset", "daemonset", "job", "cronjob", "disruption"],
   summary: "The controllers of workloads and budgets queue a key again if a request of its sync has failed.",
   source:
     "kubernetes pkg/controller/{job,cronjob,ttlafterfinished,disruption,replicaset,deployment,statefulset,daemon}, processNextWorkItem: AddRateLimited after an error",

@@ -16,6 +16,7 @@ const CONTROLLER = "ttl-after-finished";
 export const finishedJobsExpire: ClusterProperty = {
   id: "workloads/batch/finished-jobs-expire",
   kind: "always",
+  components: ["ttl-after-finished"],
   summary: "A finished Job is deleted with its pods when its time to live is over, neither earlier nor much later.",
   source:
     'kubernetes API, JobSpec.ttlSecondsAfterFinished: "ttlSecondsAfterFinished after the Job finishes, it is eligible to be automatically deleted"; pkg/controller/ttlafterfinished, processJob',

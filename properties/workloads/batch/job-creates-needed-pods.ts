@@ -16,6 +16,7 @@ import { type JobSync, jobSyncsOf, podCreated } from "./job-syncs.ts";
 export const jobCreatesNeededPods: ClusterProperty = {
   id: "workloads/batch/job-creates-needed-pods",
   kind: "always",
+  components: ["job"],
   summary:
     "A Job creates a pod only while it runs and lacks one, for the lowest free indexes, with their failure counts.",
   source:

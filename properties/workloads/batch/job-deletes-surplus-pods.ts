@@ -10,6 +10,7 @@ import { type JobSync, jobSyncsOf, podDeleted, podUntracked } from "./job-syncs.
 export const jobDeletesSurplusPods: ClusterProperty = {
   id: "workloads/batch/job-deletes-surplus-pods",
   kind: "always",
+  components: ["job"],
   summary:
     "A Job that goes on deletes only surplus pods, the least advanced first, and does not let them count as failures.",
   source:

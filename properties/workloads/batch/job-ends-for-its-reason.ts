@@ -13,6 +13,7 @@ const COMPLETIONS_REACHED: Ending = { type: "SuccessCriteriaMet", reason: "Compl
 export const jobEndsForItsReason: ClusterProperty = {
   id: "workloads/batch/job-ends-for-its-reason",
   kind: "always",
+  components: ["job"],
   summary: "A Job ends only when a limit or policy of its spec says so, names that reason, and waits for all its pods.",
   source:
     "kubernetes API, JobSpec: completions, backoffLimit, activeDeadlineSeconds, podFailurePolicy, maxFailedIndexes, successPolicy; concepts, Jobs, Terminal Job conditions; kubernetes#109485",

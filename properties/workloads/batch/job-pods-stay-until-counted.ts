@@ -13,6 +13,7 @@ import { type JobSync, jobSyncsOf, podUntracked, removesFinalizer } from "./job-
 export const jobPodsStayUntilCounted: ClusterProperty = {
   id: "workloads/batch/job-pods-stay-until-counted",
   kind: "always",
+  components: ["job"],
   summary: "A pod keeps its Job's finalizer until the status has recorded it, unless the Job no longer needs it.",
   source:
     'kubernetes concepts, Jobs, Job tracking with finalizers: "The controller removes the finalizer only after the Pod has been accounted for in the Job status"; KEP-3850',

@@ -11,6 +11,7 @@ import { changesOwner, type JobSync, jobSyncsOf, podCreated, podDeleted, podUntr
 export const jobStatusIsTrue: ClusterProperty = {
   id: "workloads/batch/job-status-is-true",
   kind: "always",
+  components: ["job"],
   summary: "The counts, indexes, start time and suspension in a Job's status are those that its controller sees.",
   source:
     'kubernetes API, JobStatus: active, ready, terminating, succeeded, failed, completedIndexes, failedIndexes; startTime "is reset every time a Job is resumed from suspension"',

@@ -9,6 +9,7 @@ import { jobSyncsOf, podCreated } from "./job-syncs.ts";
 export const jobWaitsForBackoff: ClusterProperty = {
   id: "workloads/batch/job-waits-for-backoff",
   kind: "always",
+  components: ["job"],
   summary: "A Job replaces a failed pod only after a delay that doubles with each failure of the Job, or of the index.",
   source:
     'kubernetes concepts, Jobs: failed pods "are recreated by the Job controller with an exponential back-off delay"; pkg/controller/job/backoff_utils.go',

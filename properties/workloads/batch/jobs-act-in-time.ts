@@ -22,6 +22,7 @@ import { jobSyncsOf, podCreated } from "./job-syncs.ts";
 export const jobsActInTime: ClusterProperty = {
   id: "workloads/batch/jobs-act-in-time",
   kind: "always",
+  components: ["job"],
   summary:
     "Within seconds, a Job ends at its deadline or limit, follows its spec with its pods, and updates its status.",
   source:

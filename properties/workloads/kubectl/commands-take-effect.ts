@@ -26,6 +26,7 @@ type Of<K extends Command["kind"]> = Extract<Command, { readonly kind: K }>;
 export const commandsTakeEffect: ClusterProperty = {
   id: "workloads/kubectl/commands-take-effect",
   kind: "always",
+  components: "cluster",
   summary: "A command of kubectl that succeeds has made the change that it names, and no other.",
   source:
     "kubectl reference: apply, delete, drain, rollout undo, set image, taint; tasks, Declarative Management of Kubernetes Objects Using Configuration Files",

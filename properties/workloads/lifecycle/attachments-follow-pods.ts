@@ -27,6 +27,7 @@ const RESOURCES = [ATTACHMENTS, CLAIMS, VOLUMES, "pods", "nodes"];
 export const attachmentsFollowPods: ClusterProperty = {
   id: "workloads/lifecycle/attachments-follow-pods",
   kind: "always",
+  components: ["persistentvolume-attach-detach"],
   summary:
     "A volume is attached to exactly the nodes whose pods use it. It is detached when it is unmounted, and by force only from a node that is out of service, or unhealthy after the wait.",
   source:

@@ -29,6 +29,7 @@ const isProtected = (one: KubeObject) => hasFinalizer(one, ATTRIBUTES_PROTECTION
 export const attributesClassesAreProtected: ClusterProperty = {
   id: "workloads/lifecycle/attributes-classes-are-protected",
   kind: "always",
+  components: ["volumeattributesclass-protection"],
   summary:
     "A VolumeAttributesClass gets its finalizer, and loses it exactly when it is being deleted and no volume or claim names it.",
   source: "kubernetes pkg/controller/volume/vacprotection; plugin/pkg/admission/storage/storageobjectinuseprotection",

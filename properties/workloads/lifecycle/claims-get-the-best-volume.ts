@@ -33,6 +33,7 @@ import {
 export const claimsGetTheBestVolume: ClusterProperty = {
   id: "workloads/lifecycle/claims-get-the-best-volume",
   kind: "always",
+  components: ["persistentvolume-binder"],
   summary:
     "A claim is bound at once to the best volume that suits it, gets a new one only if none does, and reports what it has.",
   source:

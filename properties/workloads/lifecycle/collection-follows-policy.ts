@@ -34,6 +34,7 @@ type OwnerState = "solid" | "waiting" | "absent" | "unconfirmed";
 export const collectionFollowsPolicy: ClusterProperty = {
   id: "workloads/lifecycle/collection-follows-policy",
   kind: "always",
+  components: ["garbage-collector"],
   summary:
     "The garbage collector deletes an object, or takes an owner from it, only as its owners and their propagation policies demand, and lets an owner go only after its dependents.",
   source:

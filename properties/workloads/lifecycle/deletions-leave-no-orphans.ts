@@ -1,6 +1,7 @@
 import type { ApiRequest } from "../../../models/machinery/api.ts";
 import { keyOfRequest } from "../../cluster/calls.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
+import { CONTROLLER_NAMES } from "../../cluster/components.ts";
 import { orphansByDefault } from "../../cluster/objects.ts";
 import { eachSession } from "../../controllers/leaders.ts";
 import { GARBAGE_COLLECTOR } from "./owners.ts";
@@ -13,6 +14,7 @@ import { GARBAGE_COLLECTOR } from "./owners.ts";
 export const deletionsLeaveNoOrphans: ClusterProperty = {
   id: "workloads/lifecycle/deletions-leave-no-orphans",
   kind: "always",
+  components: CONTROLLER_NAMES,
   summary:
     "A controller never deletes an object with the propagation policy Orphan, whether it names that policy or gets it as the resource's default.",
   source: "kubernetes concepts, Garbage Collection: cascading deletion; kubernetes#71801",

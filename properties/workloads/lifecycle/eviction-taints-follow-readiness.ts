@@ -16,6 +16,7 @@ import { evicts, nameOfTaint, taintChangeOf, taintsOf } from "./taint-changes.ts
 export const evictionTaintsFollowReadiness: ClusterProperty = {
   id: "workloads/lifecycle/eviction-taints-follow-readiness",
   kind: "always",
+  components: ["node-lifecycle"],
   summary:
     "A node has the NoExecute taint of its Ready condition, as soon as the state of its zone allows and no sooner.",
   source:

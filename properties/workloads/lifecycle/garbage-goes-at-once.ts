@@ -26,6 +26,7 @@ import {
 export const garbageGoesAtOnce: ClusterProperty = {
   id: "workloads/lifecycle/garbage-goes-at-once",
   kind: "always",
+  components: ["garbage-collector"],
   summary:
     "The garbage collector does not rest while an object names an owner that is gone or waits for it, or while a deletion waits only for the collector.",
   source:

@@ -43,6 +43,7 @@ interface Step {
 export const leasesAreRespected: ClusterProperty = {
   id: "workloads/lifecycle/leases-are-respected",
   kind: "always",
+  components: "cluster",
   summary:
     "A candidate takes a lease exactly if it has seen it unchanged for its duration, and a leader gives up exactly when it has failed to renew within the deadline.",
   source:

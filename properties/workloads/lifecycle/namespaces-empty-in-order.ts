@@ -17,6 +17,7 @@ const BUILT_IN: readonly ResourceName[] = RESOURCES.filter(({ namespaced }) => n
 export const namespacesEmptyInOrder: ClusterProperty = {
   id: "workloads/lifecycle/namespaces-empty-in-order",
   kind: "always",
+  components: ["namespace"],
   summary:
     "A deleted namespace is emptied after its grace period, pods first; it says what remains, and is finalized when nothing does.",
   source:

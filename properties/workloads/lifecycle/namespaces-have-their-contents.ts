@@ -15,6 +15,7 @@ const KEPT = [
 export const namespacesHaveTheirContents: ClusterProperty = {
   id: "workloads/lifecycle/namespaces-have-their-contents",
   kind: "always",
+  components: ["serviceaccount", "root-ca-certificate-publisher"],
   summary: "Each active namespace gets its default service account and the root certificate, and no other does.",
   source:
     "kubernetes pkg/controller/serviceaccount/serviceaccounts_controller.go, syncNamespace; pkg/controller/certificates/rootcacertpublisher/publisher.go, syncNamespace",

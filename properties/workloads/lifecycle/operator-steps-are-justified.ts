@@ -32,6 +32,7 @@ interface Instance {
 export const operatorStepsAreJustified: ClusterProperty = {
   id: "workloads/lifecycle/operator-steps-are-justified",
   kind: "always",
+  components: ["database-operator"],
   summary:
     "An operator creates only what its database lacks, disturbs one instance at a time, deletes a claim after its pod or its database, and lets the database go after its claims.",
   source:

@@ -19,6 +19,7 @@ const CONTROLLER = "pod-garbage-collector";
 export const podGcTakesWhatIsDue: ClusterProperty = {
   id: "workloads/lifecycle/pod-gc-takes-what-is-due",
   kind: "always",
+  components: ["pod-garbage-collector"],
   summary:
     "The pod garbage collector fails and removes, in time, exactly the pods of nodes that are gone, terminating pods that no kubelet will end, and the oldest finished pods above its threshold.",
   source: "kubernetes concepts, Pod Lifecycle, Garbage collection of Pods; pkg/controller/podgc/gc_controller.go, gc",

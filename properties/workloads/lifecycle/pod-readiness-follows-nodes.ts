@@ -17,6 +17,7 @@ import { NODE_LIFECYCLE, type NodeHealth, nodeHealthOf, type Readiness, readines
 export const podReadinessFollowsNodes: ClusterProperty = {
   id: "workloads/lifecycle/pod-readiness-follows-nodes",
   kind: "always",
+  components: ["node-lifecycle"],
   summary:
     "Pods are marked as not ready when their node fails or falls silent, or a new leader finds it so; not again while it stays so, and those of healthy nodes never.",
   source:

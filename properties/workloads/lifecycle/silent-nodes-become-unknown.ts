@@ -15,6 +15,7 @@ const OF_KUBELET: readonly string[] = ["Ready", "MemoryPressure", "DiskPressure"
 export const silentNodesBecomeUnknown: ClusterProperty = {
   id: "workloads/lifecycle/silent-nodes-become-unknown",
   kind: "always",
+  components: ["node-lifecycle"],
   summary: "A node's conditions become Unknown when it has given no sign of life for the grace period, and not before.",
   source:
     'kube-controller-manager, --node-monitor-grace-period: "Amount of time which we allow running Node to be unresponsive before marking it unhealthy"; pkg/controller/nodelifecycle, tryUpdateNodeHealth',

@@ -34,6 +34,7 @@ const IS_DUE: ReadonlyMap<string, (node: Node) => boolean> = new Map([
 export const taintsFollowConditions: ClusterProperty = {
   id: "workloads/lifecycle/taints-follow-conditions",
   kind: "always",
+  components: ["node-lifecycle"],
   summary: "A node has exactly the NoSchedule taints of its conditions, and keeps the taints that others have set.",
   source:
     "kubernetes concepts, Taints and Tolerations, Taint Nodes by Condition; pkg/controller/nodelifecycle, doNoScheduleTaintingPass",

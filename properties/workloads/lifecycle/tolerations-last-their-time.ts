@@ -30,6 +30,7 @@ interface Exposure {
 export const tolerationsLastTheirTime: ClusterProperty = {
   id: "workloads/lifecycle/tolerations-last-their-time",
   kind: "always",
+  components: ["taint-eviction"],
   summary: "A pod under a NoExecute taint is evicted when its toleration ends, not sooner and not later.",
   source:
     'kubernetes core/v1, Toleration.TolerationSeconds: "the period of time the toleration [...] tolerates the taint"; pkg/controller/tainteviction, processPodOnNode, addConditionAndDeletePod',

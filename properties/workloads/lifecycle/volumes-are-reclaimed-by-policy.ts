@@ -24,6 +24,7 @@ import { BINDER, CLAIMS, claimKeyOf, claimUidOf, protectors, VOLUMES } from "./s
 export const volumesAreReclaimedByPolicy: ClusterProperty = {
   id: "workloads/lifecycle/volumes-are-reclaimed-by-policy",
   kind: "always",
+  components: ["persistentvolume-binder"],
   summary:
     "A volume's phase follows its claim, a released volume is deleted exactly if its policy says so, and deleted claims and volumes stay exactly while they are in use.",
   source:

@@ -10,6 +10,7 @@ const CONTROLLER = "clusterrole-aggregation";
 export const rolesAreAggregated: ClusterProperty = {
   id: "workloads/security/roles-are-aggregated",
   kind: "always",
+  components: ["clusterrole-aggregation"],
   summary: "A ClusterRole with an aggregation rule gets exactly the rules of the other roles that it selects.",
   source: "kubernetes reference, Using RBAC Authorization: Aggregated ClusterRoles",
   monitor: eachSession((session) => {

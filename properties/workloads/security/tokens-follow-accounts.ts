@@ -27,6 +27,7 @@ interface Secret extends KubeObject {
 export const tokensFollowAccounts: ClusterProperty = {
   id: "workloads/security/tokens-follow-accounts",
   kind: "always",
+  components: ["serviceaccount-token"],
   summary: "The token Secret of a service account gets a token, and is deleted exactly if that account is gone.",
   source: "kubernetes reference, Managing Service Accounts: Token controller",
   monitor: eachSession((session) => {

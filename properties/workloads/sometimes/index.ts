@@ -17,7 +17,7 @@ import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { cachedObject } from "../../cluster/informers.ts";
 import type { Change } from "../../cluster/ledger.ts";
 import { conditionOf, controllerOf, isDeleting, quantityOf, same } from "../../cluster/objects.ts";
-import { type Situation, sometimes } from "../../cluster/situation.ts";
+import { becomes, type Situation, sometimes } from "../../cluster/situation.ts";
 import { uncountedIn } from "../batch/job-facts.ts";
 import { usersOf } from "../claims-in-use-stay.ts";
 
@@ -38,14 +38,17 @@ function changeOf(after: HorizontalPodAutoscaler | null): number {
 const SITUATIONS: readonly Situation[] = [
   {
     id: "workloads/sometimes/node-unknown",
+    components: ["node-lifecycle"],
     source: "kubernetes node lifecycle: NodeStatusUnknown, kubelet stopped posting node status",
     changes: [
       "nodes",
-      ({ after }: Change<Node>) => conditionOf(after?.status?.conditions, "Ready")?.status === "Unknown",
+      (change: Change<Node>) =>
+        becomes(change, ({ status }) => conditionOf(status?.conditions, "Ready")?.status === "Unknown"),
     ],
   },
   {
     id: "workloads/sometimes/pods-evicted-by-taint",
+    components: ["taint-eviction"],
     source: "kubernetes pkg/controller/tainteviction: deleted after tolerationSeconds",
     changes: [
       "pods",
@@ -55,6 +58,7 @@ const SITUATIONS: readonly Situation[] = [
   },
   {
     id: "workloads/sometimes/statefulset-pod-stuck",
+    components: "cluster",
     source: "kubernetes tasks, Force Delete StatefulSet Pods: Terminating or Unknown on an unreachable node",
     changes: [
       "pods",
@@ -67,6 +71,7 @@ const SITUATIONS: readonly Situation[] = [
   },
   {
     id: "workloads/sometimes/quota-refused-a-pod",
+    components: ["replicaset"],
     source: "kubernetes concepts, Resource Quotas: exceeded quota",
     changes: [
       "replicasets",
@@ -76,6 +81,7 @@ const SITUATIONS: readonly Situation[] = [
   },
   {
     id: "workloads/sometimes/disk-of-a-lost-node-released",
+    components: ["persistentvolume-attach-detach"],
     source: "kubernetes concepts, Non-graceful node shutdown handling; pkg/controller/volume/attachdetach",
     changes: [
       ATTACHMENTS,
@@ -88,16 +94,19 @@ const SITUATIONS: readonly Situation[] = [
   },
   {
     id: "workloads/sometimes/autoscaled-up",
+    components: ["horizontal-pod-autoscaler"],
     source: "kubernetes concepts, Horizontal Pod Autoscaling",
     changes: ["horizontalpodautoscalers", ({ after }: Change<HorizontalPodAutoscaler>) => changeOf(after) > 0],
   },
   {
     id: "workloads/sometimes/autoscaled-down",
+    components: ["horizontal-pod-autoscaler"],
     source: "kubernetes concepts, Horizontal Pod Autoscaling: stabilization window",
     changes: ["horizontalpodautoscalers", ({ after }: Change<HorizontalPodAutoscaler>) => changeOf(after) < 0],
   },
   {
     id: "workloads/sometimes/rolled-over",
+    components: "cluster",
     source: "kubernetes concepts, Deployment, Rollover: a new rollout begins while another is under way",
     changes: [
       "replicasets",
@@ -113,16 +122,19 @@ const SITUATIONS: readonly Situation[] = [
   },
   {
     id: "workloads/sometimes/available-after-min-ready-seconds",
+    components: ["replicaset"],
     source: "kubernetes concepts, Deployment: minReadySeconds",
     changes: [
       "replicasets",
       ({ before, after }: Change<ReplicaSet>) =>
+        before !== null &&
         (after?.spec.minReadySeconds ?? 0) > 0 &&
-        (after?.status?.availableReplicas ?? 0) > (before?.status?.availableReplicas ?? 0),
+        (after?.status?.availableReplicas ?? 0) > (before.status?.availableReplicas ?? 0),
     ],
   },
   {
     id: "workloads/sometimes/rolled-back",
+    components: ["deployment"],
     source: "kubectl rollout undo: a ReplicaSet of an earlier revision is scaled up again",
     changes: [
       "deployments",
@@ -137,6 +149,7 @@ const SITUATIONS: readonly Situation[] = [
   },
   {
     id: "workloads/sometimes/eviction-refused",
+    components: ["apiserver"],
     source:
       "kubernetes pkg/registry/core/pod/storage/eviction.go: 429, Cannot evict pod as it would violate the pod's disruption budget",
     calls: (reach) => ({
@@ -148,6 +161,7 @@ const SITUATIONS: readonly Situation[] = [
   },
   {
     id: "workloads/sometimes/node-drained",
+    components: "cluster",
     source: "kubectl drain: cordoned, and its pods evicted",
     changes: [
       "pods",
@@ -160,6 +174,7 @@ const SITUATIONS: readonly Situation[] = [
   },
   {
     id: "workloads/sometimes/leader-changed-with-requests-in-flight",
+    components: "cluster",
     source: "kubernetes client-go tools/leaderelection: no fencing",
     watch: () => ({}),
     calls(reach, calls) {
@@ -175,6 +190,7 @@ const SITUATIONS: readonly Situation[] = [
   },
   {
     id: "workloads/sometimes/dependents-collected",
+    components: ["garbage-collector"],
     source: "kubernetes pkg/controller/garbagecollector: no solid owner is left",
     changes: [
       "*",
@@ -186,6 +202,7 @@ const SITUATIONS: readonly Situation[] = [
   },
   {
     id: "workloads/sometimes/foreground-deletion",
+    components: ["apiserver", "garbage-collector"],
     source: 'kubernetes concepts, foreground cascading deletion: the owner "deletion in progress"',
     changes: [
       "*",
@@ -195,6 +212,7 @@ const SITUATIONS: readonly Situation[] = [
   },
   {
     id: "workloads/sometimes/owner-orphaned",
+    components: ["garbage-collector"],
     source: "kubernetes pkg/controller/garbagecollector, orphanDependents",
     changes: [
       "*",
@@ -208,21 +226,29 @@ const SITUATIONS: readonly Situation[] = [
   },
   {
     id: "workloads/sometimes/job-pod-counted-in-two-phases",
+    components: ["job"],
     source: "kubernetes KEP-2307: uncountedTerminatedPods, then the finalizer, then the count",
     changes: ["jobs", ({ before }: Change<Job>) => uncountedIn(before).length > 0],
   },
   {
     id: "workloads/sometimes/job-failed",
+    components: ["job"],
     source: "kubernetes concepts, Job: backoffLimit, activeDeadlineSeconds",
-    changes: ["jobs", ({ after }: Change<Job>) => conditionOf(after?.status?.conditions, "Failed")?.status === "True"],
+    changes: [
+      "jobs",
+      (change: Change<Job>) =>
+        becomes(change, ({ status }) => conditionOf(status?.conditions, "Failed")?.status === "True"),
+    ],
   },
   {
     id: "workloads/sometimes/namespace-deleted",
+    components: "cluster",
     source: "kubernetes pkg/controller/namespace/deletion: content first, then the namespace",
     changes: ["namespaces", ({ after }: Change) => after === null],
   },
   {
     id: "workloads/sometimes/daemon-pod-on-tainted-node",
+    components: ["daemonset"],
     source: "kubernetes daemon/util, AddOrUpdateDaemonPodTolerations: they stay where others are evicted",
     changes: [
       "nodes",
@@ -236,6 +262,7 @@ const SITUATIONS: readonly Situation[] = [
   },
   {
     id: "workloads/sometimes/pod-adopted",
+    components: ["replicaset", "statefulset", "daemonset", "job"],
     source: "kubernetes controller_ref_manager.go, AdoptPod",
     changes: [
       "pods",
@@ -245,6 +272,7 @@ const SITUATIONS: readonly Situation[] = [
   },
   {
     id: "workloads/sometimes/claim-grew",
+    components: "cluster",
     source: "kubernetes concepts, Persistent Volumes: Expanding Persistent Volumes Claims",
     changes: [
       "persistentvolumeclaims",
@@ -254,6 +282,7 @@ const SITUATIONS: readonly Situation[] = [
   },
   {
     id: "workloads/sometimes/claims-go-with-their-set",
+    components: "cluster",
     source: "kubernetes concepts, StatefulSet: PersistentVolumeClaim retention, whenDeleted",
     changes: [
       "persistentvolumeclaims",
@@ -265,6 +294,7 @@ const SITUATIONS: readonly Situation[] = [
   },
   {
     id: "workloads/sometimes/claim-waits-for-its-pods",
+    components: ["persistentvolume-binder"],
     source: "kubernetes concepts, Storage Object in Use Protection: Terminating until no pod uses it",
     changes: [
       "persistentvolumeclaims",
@@ -278,6 +308,7 @@ const SITUATIONS: readonly Situation[] = [
   },
   {
     id: "workloads/sometimes/delete-hit-another-uid",
+    components: "cluster",
     source:
       "kubernetes controller_utils.go, RealPodControl.DeletePod: without a UID precondition; a pod recreated under its name in between is hit",
     calls(reach) {

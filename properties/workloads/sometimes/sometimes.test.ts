@@ -29,6 +29,8 @@ const evicts = (harness: ClusterHarness, code: number) => {
   } as const;
   return harness.answer(harness.call("kubectl", request), { kind: "status", status });
 };
+const availableSet = (minReadySeconds: number, availableReplicas: number) =>
+  objectOf("ReplicaSet", "s", { spec: { minReadySeconds }, status: { availableReplicas } });
 const template = (image: string) => ({ spec: { containers: [{ name: "main", image }] } });
 const web = (image: string) => objectOf("Deployment", "web", { spec: { template: template(image) } });
 const set = (name: string, image: string, replicas: number) =>
@@ -57,7 +59,10 @@ const refusedSet = (message: string) =>
 
 /** By situation: what almost leads there, and what does. */
 const WAYS: Readonly<Record<string, readonly [not: Way, reached: Way]>> = {
-  "node-unknown": [(run) => run.put(node("False")), (run) => run.put(node("Unknown"))],
+  "node-unknown": [
+    (run) => run.put(node("Unknown")).put(tainted).put(node("False")),
+    (run) => run.put(node("True")).put(node("Unknown")),
+  ],
   "disk-of-a-lost-node-released": [
     (run) => run.put(node("True")).put(attachment).remove(attachment),
     (run) => run.put(node("Unknown")).put(attachment).remove(attachment),
@@ -93,8 +98,8 @@ const WAYS: Readonly<Record<string, readonly [not: Way, reached: Way]>> = {
     (run) => run.put(tainted).put(on({ deleting: true, owner: statefulSet })),
   ],
   "available-after-min-ready-seconds": [
-    (run) => run.put(objectOf("ReplicaSet", "s", { spec: {}, status: { availableReplicas: 1 } })),
-    (run) => run.put(objectOf("ReplicaSet", "s", { spec: { minReadySeconds: 5 }, status: { availableReplicas: 1 } })),
+    (run) => run.put(availableSet(5, 1)).put(availableSet(0, 2)),
+    (run) => run.put(availableSet(5, 0)).put(availableSet(5, 1)),
   ],
   "rolled-over": [
     (run) =>
@@ -159,8 +164,8 @@ const WAYS: Readonly<Record<string, readonly [not: Way, reached: Way]>> = {
     (run) => run.put(job({ uncountedTerminatedPods: { succeeded: ["u"] } })).put(job({ succeeded: 1 })),
   ],
   "job-failed": [
-    (run) => run.put(job({ conditions: [{ type: "Complete", status: "True" }] })),
-    (run) => run.put(job({ conditions: [{ type: "Failed", status: "True" }] })),
+    (run) => run.put(job({})).put(job({ conditions: [{ type: "Complete", status: "True" }] })),
+    (run) => run.put(job({})).put(job({ conditions: [{ type: "Failed", status: "True" }] })),
   ],
   "namespace-deleted": [
     (run) => run.put(objectOf("Namespace", "n")),

@@ -2,8 +2,6 @@
  * Records which format of process state each built-in property reads. On any other format, the property would find none
  * of its fields and pass vacuously, so using it there is an error.
  */
-import type { MachineTypes } from "../../../models/kernel/index.ts";
-import type { Property } from "./property.ts";
 
 /** The parts of a process that reveal which model it runs. */
 export interface ProcessSample {
@@ -31,10 +29,10 @@ const formats = new WeakMap<object, StateFormat>();
  * Registers `format` as the state format that these properties read, except for those that already have one. Returns
  * the same list.
  */
-export function reading<T extends MachineTypes>(
+export function reading<P extends { readonly monitor: object }>(
   format: StateFormat,
-  properties: readonly Property<T>[],
-): readonly Property<T>[] {
+  properties: readonly P[],
+): readonly P[] {
   for (const { monitor } of properties) if (!formats.has(monitor)) formats.set(monitor, format);
   return properties;
 }

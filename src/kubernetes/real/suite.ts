@@ -68,10 +68,6 @@ export function withRealComponents(models: ClusterSuite, build: RealBuild, real:
     binaries: { [real.binary]: program.hash },
     properties: [...own, ...suite.properties.filter(({ id }) => isFit(id))],
     unfitProperties: real.unfit,
-    propertiesOf(scenario) {
-      const ids = suite.propertiesOf!(scenario);
-      return ids && [...ids.filter(isFit), ...own.map(({ id }) => id)];
-    },
     rules: suite.rules.filter((rule) => !real.replaces(rule)),
     remarks: (scenario) => [
       ...suite.remarks!(scenario),

@@ -50,6 +50,10 @@ function problemOf(suite: AnySuite): string | null {
   const situations = properties.filter(({ kind }) => kind === "sometimes");
   const twice = situations.find((one) => situations.find(({ id }) => id === one.id) !== one);
   if (twice !== undefined) return `.properties: two situations have the id ${twice.id}`;
+  for (const property of properties) {
+    const error = suite.componentRuns?.declarationError?.(property);
+    if (error?.isMissing === false) return `.properties: ${error.message}`;
+  }
   for (const [field, value] of Object.entries(suite)) {
     if (REPLACED.includes(field)) continue;
     if (OPTIONS.includes(field)) return `.${field}: a suite has no such field; pass it to simulate or to the command`;

@@ -61,7 +61,7 @@ function shrinkDifference(versions: Versions, scenario: Scenario, level: Level):
     },
     clients: (world, given) => comparer.suite.clients!(world, given),
     properties: [property, ...instrumented.properties],
-    propertiesOf: (given) => instrumented.propertiesOf?.(given)?.concat(SAME_AS_BASE),
+    propertiesOf: (given) => instrumented.propertiesOf?.(given, instrumented.properties)?.concat(SAME_AS_BASE),
   };
   try {
     return shrink(suite, scenario, BUDGET).scenario;

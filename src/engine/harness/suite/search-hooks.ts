@@ -1,5 +1,6 @@
 import type { MachineTypes, ProcessId } from "../../../../models/kernel/index.ts";
 import type { ObligationCounts } from "../../checkers/obligations.ts";
+import type { Property } from "../../checkers/property.ts";
 import type { Remark } from "../../checkers/remarks.ts";
 import type { Bounds, Exploration } from "../../explorer/types.ts";
 import type { Screening } from "../../rounds/environment.ts";
@@ -21,8 +22,11 @@ export interface SearchHooks<T extends MachineTypes, Op extends Operation, S> {
   /**
    * For a scenario that runs only a part of the system, returns the ids of the properties that apply. Such a run ends
    * with its fault phase, unless one of them is a liveness property. Returns undefined for all other scenarios.
+   *
+   * @param properties those of the suite that runs, which may be a copy with further properties. Pass them on if you
+   *   call the function of another suite
    */
-  propertiesOf?(scenario: S): readonly string[] | undefined;
+  propertiesOf?(scenario: S, properties?: readonly Property<T>[]): readonly string[] | undefined;
   /** If set, a campaign explores small worlds exhaustively beside its generated runs, and `verify` explores all of them. */
   readonly smallWorlds?: SmallWorlds<S>;
   /** If set, `verify` can explore the suite exhaustively. */
@@ -149,4 +153,13 @@ export interface ComponentRuns<S = Scenario> extends SideSearch {
   readonly components?: Readonly<Record<string, Arbitrary<S>>>;
   /** Returns how many of them follow each generated run. */
   count(profile: Profile): number;
+  /** @internal If the suite's properties declare the components that they judge: checks the declaration of one. */
+  declarationError?(property: { readonly id: string }): DeclarationError | null;
+}
+
+/** Says why it is unknown which components a property judges. */
+export interface DeclarationError {
+  /** Whether the property declares nothing, as those that were written for earlier releases. Such a suite still loads. */
+  readonly isMissing: boolean;
+  readonly message: string;
 }

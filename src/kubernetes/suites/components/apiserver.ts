@@ -11,7 +11,6 @@ import { resourceOfKind } from "../../../../models/machinery/resources.ts";
 import { ELECTION_TIMER } from "../../../../models/raft/timers.ts";
 import { applyCommand } from "../../../../models/store/apply.ts";
 import { type Command, INITIAL_STORE, type MemberTypes } from "../../../../models/store/index.ts";
-import { apiServerProperties } from "../../../../properties/apiserver/index.ts";
 import { STORED_OBJECTS } from "../../../../properties/cluster/stored-objects.ts";
 import { weighted } from "../../../engine/generators/arbitrary.ts";
 import { onSend, outage } from "../../../engine/generators/episode.ts";
@@ -204,22 +203,7 @@ function memberWith(given: readonly KubeObject[], featureGates: readonly string[
   return machine as unknown as Machine<ClusterTypes>;
 }
 
-/** The properties in `properties/apiserver` that judge a client of the server: an informer or a controller. */
-const OF_CLIENTS = [
-  "informers-go-forward",
-  "relists-ask-for-their-version",
-  "only-leaders-write",
-  "quota-usage-is-counted",
-  "overdue-pods-release-quota",
-].map((name) => `apiserver/${name}`);
-
 export const APISERVER: Component = {
-  properties: [
-    ...apiServerProperties.filter(({ id, kind }) => kind === "always" && !OF_CLIENTS.includes(id)).map(({ id }) => id),
-    "node/node-name-set-once",
-    "workloads/eviction-respects-budget",
-    "workloads/batch/evictions-ask-the-budget",
-  ],
   subject: { name: "an object", is: () => true },
   weight: 3,
   durationMs: 5500,

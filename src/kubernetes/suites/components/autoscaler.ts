@@ -8,7 +8,7 @@ import { objectRef } from "../shared/episode.ts";
 import { autoscalerSpec, slowRules } from "../shared/features/apps/autoscalers.ts";
 import { overlay } from "../shared/overlay.ts";
 import { anyOf, applying, type Change, deleting, inOrder, patching } from "./changes.ts";
-import { ago, type Component, type Inputs, listOf, ofApps, ofKind, oneOf, withProbability } from "./component.ts";
+import { ago, type Component, type Inputs, listOf, ofKind, oneOf, withProbability } from "./component.ts";
 import { podChange, replicaSet, somePods } from "./pods.ts";
 
 /**
@@ -137,7 +137,6 @@ const inputs: Arbitrary<Inputs> = fc
  */
 export const AUTOSCALER: Component = {
   subject: ofKind("HorizontalPodAutoscaler"),
-  properties: ofApps("autoscalers-follow-their-metrics", "autoscalers-sync-periodically"),
   settings: { syncUs: 30_000, downscaleStabilizationUs: 0 },
   durationMs: 50,
   inputs,

@@ -9,7 +9,7 @@ import { objectRef } from "../shared/episode.ts";
 import { limit } from "../shared/features/batch/budgets.ts";
 import { overlay } from "../shared/overlay.ts";
 import { anyOf, type Change, changing, deleting, patching, reporting } from "./changes.ts";
-import { ago, type Component, controlledBy, listOf, ofBatch, ofKind, oneOf, withProbability } from "./component.ts";
+import { ago, type Component, controlledBy, listOf, ofKind, oneOf, withProbability } from "./component.ts";
 import { jobCondition, jobOf } from "./jobs.ts";
 import { BEING_DELETED, LABELS, ownerMetadata, podChange, replicaSet, somePods, TEMPLATE } from "./pods.ts";
 import { withRefusals } from "./refusals.ts";
@@ -50,7 +50,6 @@ const expiringJobs = listOf(
 export const TTL_AFTER_FINISHED: Component = {
   weight: 1,
   subject: ofKind("Job"),
-  properties: ofBatch("finished-jobs-expire"),
   durationMs: 8100,
   inputs: changing(expiringJobs, [ttlChange]),
 };
@@ -173,13 +172,6 @@ const cronObjects = fc
 /** A CronJob that may have missed runs, and whose Jobs may have finished, be gone, or be missing from its status. */
 export const CRON_JOB: Component = {
   subject: ofKind("CronJob"),
-  properties: ofBatch(
-    "cron-starts-due-jobs",
-    "cron-deletes-old-jobs",
-    "cron-status-is-true",
-    "crons-act-in-time",
-    "failed-syncs-are-retried",
-  ),
   durationMs: 8100,
   inputs: withRefusals(changing(cronObjects, [fc.constant(jobFailing), cronChange]), "jobs.batch"),
 };
@@ -262,7 +254,6 @@ const budgetObjects = fc
 /** A disruption budget over the pods of several workloads, with evictions that it has granted a while ago. */
 export const DISRUPTION: Component = {
   subject: ofKind("PodDisruptionBudget"),
-  properties: ofBatch("budget-status-is-true", "disruption-targets-expire", "failed-syncs-are-retried"),
   durationMs: 8100,
   inputs: changing(budgetObjects, [podChange, budgetChange]),
 };

@@ -2,6 +2,7 @@ import type { ClusterTypes } from "../../../../models/cluster/types.ts";
 import type { ControllerSettings } from "../../../../models/controllers/types.ts";
 import type { KubeObject } from "../../../../models/machinery/kinds/index.ts";
 import { timeOf } from "../../../../models/machinery/time.ts";
+import type { ComponentName } from "../../../../properties/cluster/components.ts";
 import { type Arbitrary, fc } from "../../../engine/harness/suite/fast-check.ts";
 import type { Fault } from "../../../engine/simulator/faults.ts";
 import type { System } from "../../../engine/simulator/system.ts";
@@ -15,11 +16,8 @@ import { overlay } from "../shared/overlay.ts";
 
 /** The scheduler, a controller, the kubelet or kube-proxy, as runs of that component alone test it. */
 export interface Component {
-  /**
-   * The ids of the properties that judge the component's decisions. No other property applies, because the rest of the
-   * cluster is missing.
-   */
-  readonly properties: readonly string[];
+  /** The name by which properties declare that they judge these runs. Defaults to the name of the runs. */
+  readonly judgedAs?: ComponentName;
   /** The kind of object on which the component decides. A run without one would check nothing. */
   readonly subject: Subject;
   /** How often a campaign runs the component, as a whole number. Default: 2. Rich decisions need more runs. */
@@ -75,16 +73,6 @@ interface Subject {
 
 export function ofKind(kind: string): Subject {
   return { name: `a ${kind}`, is: (object) => object.kind === kind };
-}
-
-/** Returns the ids of these properties of the workload controllers. */
-export function ofApps(...names: readonly string[]): readonly string[] {
-  return names.map((name) => `workloads/apps/${name}`);
-}
-
-/** Returns the ids of these properties of the batch controllers. */
-export function ofBatch(...names: readonly string[]): readonly string[] {
-  return names.map((name) => `workloads/batch/${name}`);
 }
 
 /** Returns the timestamp of some seconds before the start of a run. */

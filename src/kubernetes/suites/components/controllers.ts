@@ -9,7 +9,7 @@ import { namespaced, quotaScope, someAmounts } from "../shared/features/admissio
 import { barePod } from "../shared/features/lifecycle/actions.ts";
 import { overlay } from "../shared/overlay.ts";
 import { anyOf, applying, type Change, changing, deleting, patching } from "./changes.ts";
-import { ago, type Component, controlledBy, listOf, ofApps, ofKind, oneOf, withProbability } from "./component.ts";
+import { ago, type Component, controlledBy, listOf, ofKind, oneOf, withProbability } from "./component.ts";
 import { withConnectionFaults } from "./connection-faults.ts";
 import { withUntimedConditions } from "./malformed.ts";
 import { LABELS, membership, ownerMetadata, podChange, replicaSet, somePods, workloadChange } from "./pods.ts";
@@ -59,20 +59,6 @@ const replicaSetObjects = fc
  */
 export const REPLICASET: Component = withConnectionFaults(["pods", "pods", "replicasets"], {
   subject: ofKind("ReplicaSet"),
-  properties: [
-    "workloads/replicaset-no-overshoot",
-    "workloads/batch/failed-syncs-are-retried",
-    ...ofApps(
-      "scale-down-order",
-      "replicaset-changes-are-justified",
-      "adoptions-are-justified",
-      "pods-match-their-template",
-      "statuses-match-the-view",
-      "failed-syncs-write-their-status",
-      "idle-replicasets-are-done",
-      "syncs-see-own-writes",
-    ),
-  ],
   durationMs: 2100,
   inputs: withRefusals(
     withFailedAdoption(
@@ -235,7 +221,6 @@ const quotaObjects = fc
 /** Quotas with a missing or outdated status, in a namespace with pods, services and claims. */
 export const QUOTA: Component = {
   subject: ofKind("ResourceQuota"),
-  properties: ["apiserver/quota-usage-is-counted"],
   durationMs: 1500,
   inputs: changing(quotaObjects, [fc.oneof(podChange, podChange, fc.constant(resizeEnd)), quotaChange]),
 };

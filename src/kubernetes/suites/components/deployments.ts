@@ -12,7 +12,7 @@ import { asStored } from "../../cluster/system/stub-api.ts";
 import { objectRef } from "../shared/episode.ts";
 import { overlay } from "../shared/overlay.ts";
 import { anyOf, type Change, changing, deleting, patching, reporting } from "./changes.ts";
-import { ago, type Component, controlledBy, listOf, ofApps, ofKind, oneOf, withProbability } from "./component.ts";
+import { ago, type Component, controlledBy, listOf, ofKind, oneOf, withProbability } from "./component.ts";
 import { withConnectionFaults } from "./connection-faults.ts";
 import { withMalformedCounts } from "./malformed.ts";
 import {
@@ -311,20 +311,6 @@ const deploymentChange = fc.oneof(
 export const DEPLOYMENT: Component = withConnectionFaults(["replicasets", "replicasets", "deployments", "pods"], {
   weight: 3,
   subject: ofKind("Deployment"),
-  properties: [
-    "workloads/rolling-update-within-bounds",
-    ...ofApps(
-      "deployment-changes-are-justified",
-      "deployment-progress-is-reported",
-      "adoptions-are-justified",
-      "history-is-kept",
-      "collisions-are-counted",
-      "statuses-match-the-view",
-      "failed-syncs-write-their-status",
-      "idle-deployments-are-done",
-    ),
-    "workloads/batch/failed-syncs-are-retried",
-  ],
   durationMs: 2100,
   inputs: withRefusals(
     withConflict(

@@ -211,7 +211,6 @@ const otherChange = fc.constantFrom(
 /** A Service with pods, and with slices that may be stale, duplicated, foreign, too large or being deleted. */
 export const ENDPOINT_SLICE: Component = {
   subject: ofKind("Service"),
-  properties: ["network/slice-writes-match-the-view", "network/idle-slices-are-done"],
   durationMs: 3000,
   inputs: fc
     .record({
@@ -249,7 +248,6 @@ const endpointsMetadata = weighted<object>(
 /** A Service with pods, and perhaps with stale Endpoints. The limit on addresses may be low. */
 export const ENDPOINTS_CONTROLLER: Component = {
   subject: ofKind("Service"),
-  properties: ["network/endpoints-match-the-view"],
   durationMs: 4100,
   inputs: fc
     .record({
@@ -289,7 +287,6 @@ const mirroredContent = fc
 /** Endpoints of both address families that a person has written, and slices that mirror an earlier version. */
 export const MIRRORING: Component = {
   subject: ofKind("Endpoints"),
-  properties: ["network/mirrored-slices-match-the-view"],
   durationMs: 4100,
   inputs: fc
     .record({

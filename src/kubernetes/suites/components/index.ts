@@ -1,6 +1,8 @@
 /** Adds runs of single components to a suite with a cluster. */
 
 import * as Schema from "effect/Schema";
+import type { ClusterProperty } from "../../../../properties/cluster/cluster-property.ts";
+import { COMPONENT_NAMES, type ComponentName } from "../../../../properties/cluster/components.ts";
 import { fc } from "../../../engine/harness/suite/fast-check.ts";
 import { described, expectedAt } from "../../../engine/harness/suite/schema.ts";
 import type { ComponentRuns } from "../../../engine/harness/suite/search-hooks.ts";
@@ -15,6 +17,7 @@ import { overlay } from "../shared/overlay.ts";
 import type { ClusterSuite } from "../shared/suite-base.ts";
 import { LAST_CHANGE_MS } from "./changes.ts";
 import type { Component } from "./component.ts";
+import { Declarations } from "./declarations.ts";
 import { componentSystem, isUndisturbed } from "./system.ts";
 
 type Components = Readonly<Record<string, Component>>;
@@ -28,6 +31,13 @@ function componentOf(scenario: ClusterScenario): string | undefined {
 function componentIn(components: Components, scenario: ClusterScenario): Omit<Component, "inputs"> | undefined {
   const component = components[componentOf(scenario) ?? ""];
   return component?.undisturbed !== undefined && isUndisturbed(scenario) ? component.undisturbed : component;
+}
+
+/** Returns the name by which properties declare that they judge the runs of a component. */
+function declaredNameOf(name: string, { judgedAs }: Omit<Component, "inputs">): ComponentName {
+  const declared = judgedAs ?? COMPONENT_NAMES.find((known) => known === name);
+  if (declared === undefined) throw new Error(`no property can judge the component ${name}; add it to COMPONENT_NAMES`);
+  return declared;
 }
 
 /** Returns the field by which the scenarios of a suite name one of its components. */
@@ -47,6 +57,7 @@ const START_COUNT = 10;
  *
  * @param count how many such runs a campaign makes after each generated run
  * @param withDefaults returns a scenario of the suite that has these parts
+ * @throws Error if a property of the suite does not declare its components
  */
 export function withComponentRuns(
   suite: ClusterSuite,
@@ -54,6 +65,7 @@ export function withComponentRuns(
   count: number,
   withDefaults = scenarioWith,
 ): ClusterSuite {
+  const declarations = new Declarations(suite.properties);
   const system: ClusterSuite["system"] = (scenario) => {
     const name = componentOf(scenario);
     if (name === undefined) return suite.system(scenario);
@@ -64,7 +76,10 @@ export function withComponentRuns(
     ...suite,
     system,
     ...(suite.notes && { notes: { ...suite.notes, system } }),
-    propertiesOf: (scenario) => componentIn(components, scenario)?.properties,
+    propertiesOf(scenario, properties = suite.properties) {
+      const component = componentIn(components, scenario);
+      return component && declarations.idsFor(declaredNameOf(componentOf(scenario)!, component), properties);
+    },
     contradiction(scenario) {
       const component = componentIn(components, scenario);
       const error = suite.contradiction(scenario) ?? component?.scenarioError?.(scenario);
@@ -74,6 +89,7 @@ export function withComponentRuns(
       of: { arbitrary: suite.arbitrary, system },
       ...scenariosOfComponents(components, withDefaults),
       count: ({ name }: Profile) => (name === "start" ? START_COUNT : count),
+      declarationError: (property) => declarations.errorIn(property as ClusterProperty),
     },
   };
 }

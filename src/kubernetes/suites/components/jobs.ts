@@ -9,7 +9,7 @@ import { objectRef } from "../shared/episode.ts";
 import { failurePolicy, indexedSpec } from "../shared/features/batch/jobs.ts";
 import { overlay } from "../shared/overlay.ts";
 import { anyOf, changing, deleting, patching } from "./changes.ts";
-import { ago, type Component, type Inputs, listOf, ofBatch, ofKind, oneOf, withProbability } from "./component.ts";
+import { ago, type Component, type Inputs, listOf, ofKind, oneOf, withProbability } from "./component.ts";
 import { withConnectionFaults } from "./connection-faults.ts";
 import { withMalformedCounts, withUntimedConditions } from "./malformed.ts";
 import { LABELS, membership, ownerMetadata, podChange } from "./pods.ts";
@@ -347,19 +347,6 @@ function withLongName(inputs: Arbitrary<Inputs>): Arbitrary<Inputs> {
 export const JOB: Component = withConnectionFaults(["pods", "pods", "jobs"], {
   weight: 6,
   subject: ofKind("Job"),
-  properties: [
-    ...ofBatch(
-      "job-creates-needed-pods",
-      "job-waits-for-backoff",
-      "job-deletes-surplus-pods",
-      "job-ends-for-its-reason",
-      "job-status-is-true",
-      "job-pods-stay-until-counted",
-      "jobs-act-in-time",
-      "failed-syncs-are-retried",
-    ),
-    "workloads/apps/syncs-see-own-writes",
-  ],
   settings: { batchUs: 0 },
   durationMs: 8100,
   inputs: withRefusals(

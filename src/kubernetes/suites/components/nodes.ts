@@ -10,8 +10,6 @@ import { applying, changes, deleting, patching, reporting } from "./changes.ts";
 import { ago, type Component, listOf, ofKind, oneOf, withProbability } from "./component.ts";
 import { somePods } from "./pods.ts";
 
-const ofLifecycle = (...names: string[]) => names.map((name) => `workloads/lifecycle/${name}`);
-
 const FIRST_POD = objectRef("pods", "default", "web-1");
 
 export const anyNode = fc.constantFrom(...[1, 1, 2].map((number) => objectRef("nodes", "", `node-${number}`)));
@@ -47,7 +45,6 @@ export const nodeChange = fc.oneof(
 export const POD_GC: Component = {
   weight: 1,
   subject: ofKind("Pod"),
-  properties: [...ofLifecycle("pod-gc-takes-what-is-due"), "workloads/statuses-are-valid"],
   durationMs: 8100,
   inputs: fc
     .record({
@@ -101,7 +98,6 @@ const taintChange = fc.oneof(
 /** Pods with tolerations of any length, on nodes whose taints change. */
 export const TAINT_EVICTION: Component = {
   subject: ofKind("Pod"),
-  properties: [...ofLifecycle("tolerations-last-their-time"), "workloads/evictions-by-taint-are-due"],
   durationMs: 8100,
   inputs: fc
     .tuple(
@@ -188,15 +184,6 @@ const healthChange = fc.oneof(
 /** Nodes whose taints may not match their conditions. With a short grace period, some fall silent during the run. */
 export const NODE_LIFECYCLE: Component = {
   subject: ofKind("Node"),
-  properties: [
-    "workloads/no-eviction-in-full-disruption",
-    ...ofLifecycle(
-      "silent-nodes-become-unknown",
-      "pod-readiness-follows-nodes",
-      "taints-follow-conditions",
-      "eviction-taints-follow-readiness",
-    ),
-  ],
   durationMs: 8100,
   inputs: fc
     .record({

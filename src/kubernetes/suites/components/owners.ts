@@ -127,12 +127,6 @@ export const GARBAGE_COLLECTOR: Component = allowingConnectionFaults({
     name: "an object with an owner or a finalizer",
     is: ({ metadata }) => metadata.ownerReferences !== undefined || metadata.finalizers !== undefined,
   },
-  properties: [
-    "workloads/lifecycle/collection-follows-policy",
-    "workloads/lifecycle/garbage-goes-at-once",
-    "workloads/gc-spares-live-owners",
-    "workloads/orphans-are-kept",
-  ],
   durationMs: 4100,
   inputs: fc
     .record({

@@ -447,18 +447,6 @@ export const clusterShape = fc.tuple(
 /** The scheduler's first decision for each pod. Generated runs go on after it, but a written or shrunk one may not. */
 export const FIRST_DECISIONS: Omit<Component, "inputs"> = {
   subject: { name: "a Pod that waits for the default scheduler", is: isWaiting },
-  properties: [
-    "skew-within-bounds",
-    "nominated-room-is-kept",
-    "victims-are-needed",
-    "scores-are-exact",
-    "decisions-are-the-naive-ones",
-    "preempts-when-allowed",
-    "smallest-volumes-are-chosen",
-    "requests-follow-decisions",
-    "statuses-say-why",
-    "filters-are-exact",
-    "queue-is-in-order",
-  ].map((name) => `scheduler/${name}`),
+  judgedAs: "first-decisions",
   durationMs: 50,
 };

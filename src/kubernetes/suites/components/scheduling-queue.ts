@@ -9,7 +9,7 @@ import { LAST_CHANGE_MS } from "./changes.ts";
 import { type Component, listOf, oneOf } from "./component.ts";
 import { TERMINATING_NAMESPACE } from "./refusals.ts";
 import { withResources } from "./resizes.ts";
-import { ASPECTS, type Aspect, clusterWith, FIRST_DECISIONS } from "./scheduler.ts";
+import { ASPECTS, type Aspect, clusterWith } from "./scheduler.ts";
 import { anyEdit, EDITS, inputsOf, isWaiting, NO_GRACE } from "./scheduler-edits.ts";
 import { OBSTACLES } from "./scheduler-obstacles.ts";
 import { LEFTOVER_ATTACHMENT, PROVISIONED_CLAIMS } from "./scheduler-volumes.ts";
@@ -80,24 +80,7 @@ const changeTime = weighted([1, 5], [1, 9], [1, 300], [3, 1200], [2, 1201], [4, 
 export const SCHEDULING_QUEUE: Component = {
   weight: 1,
   subject: { name: "a Pod that waits for a node", is: isWaiting },
-  properties: [
-    ...FIRST_DECISIONS.properties,
-    ...[
-      "helpful-events-requeue",
-      "waiting-pods-fit-nowhere",
-      "cache-is-what-is-bound",
-      "snapshots-are-fresh",
-      "bound-pods-passed-filters",
-      "nominations-follow-statuses",
-      "victims-go-first",
-      "retries-back-off",
-      "retries-are-on-time",
-      "waits-end",
-      "bindings-fail-for-a-reason",
-      "no-pod-is-lost",
-      "volume-has-one-claim",
-    ].map((name) => `scheduler/${name}`),
-  ],
+  judgedAs: "scheduler",
   durationMs: 8100,
   inputs: fc
     .tuple(situation, weighted([4, [NO_PREEMPTION]], [1, []], [1, [NO_GRACE]]), weighted([3, 1], [3, 2], [1, 3]))

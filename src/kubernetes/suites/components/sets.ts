@@ -18,7 +18,6 @@ import {
   few,
   fewParts,
   listOf,
-  ofApps,
   ofKind,
   oneOf,
   withProbability,
@@ -35,17 +34,6 @@ const setOf = (kind: string, metadata: object, spec: object): ManifestSpec => ({
   metadata: { name: "web", ...metadata },
   spec: { selector: { matchLabels: LABELS }, template: TEMPLATE, ...spec },
 });
-
-/** The properties that both controllers share. */
-const COMMON = ofApps(
-  "adoptions-are-justified",
-  "pods-match-their-template",
-  "history-is-kept",
-  "collisions-are-counted",
-  "statuses-match-the-view",
-  "failed-syncs-write-their-status",
-  "syncs-see-own-writes",
-);
 
 const REVISIONS = "controllerrevisions.apps";
 
@@ -240,13 +228,6 @@ const statefulSetObjects = fc
 export const STATEFULSET: Component = withConnectionFaults(["pods", "statefulsets", "controllerrevisions"], {
   weight: 3,
   subject: ofKind("StatefulSet"),
-  properties: [
-    ...COMMON,
-    ...ofApps("statefulset-changes-are-justified", "idle-statefulsets-are-done"),
-    "workloads/statefulset-ordered",
-    "workloads/statefulset-updates-in-turn",
-    "workloads/batch/failed-syncs-are-retried",
-  ],
   durationMs: 2100,
   inputs: withRefusals(
     withFailedAdoption(
@@ -410,14 +391,6 @@ const daemonSetObjects = fc
 export const DAEMONSET: Component = withConnectionFaults(["pods", "pods", "daemonsets", "controllerrevisions"], {
   weight: 3,
   subject: ofKind("DaemonSet"),
-  properties: [
-    ...COMMON,
-    ...ofApps("daemonset-changes-are-justified", "failed-daemons-back-off", "idle-daemonsets-are-done"),
-    "workloads/daemonset-update-within-bounds",
-    "workloads/daemon-pods-deleted-once",
-    "workloads/one-daemon-pod-on-a-node",
-    "workloads/batch/failed-syncs-are-retried",
-  ],
   durationMs: 2100,
   inputs: withRefusals(
     withFailedAdoption(

@@ -141,13 +141,6 @@ const storageClass: Arbitrary<ManifestSpec> = fc
 /** Claims and volumes in every stage of their binding, with a storage class and perhaps a pod. */
 export const VOLUME_BINDER: Component = {
   subject: ofKind("PersistentVolumeClaim"),
-  properties: [
-    "workloads/lifecycle/claims-get-the-best-volume",
-    "workloads/lifecycle/volumes-are-reclaimed-by-policy",
-    "workloads/claims-in-use-stay",
-    "workloads/claimed-volumes-stay",
-    "workloads/statuses-are-valid",
-  ],
   durationMs: 4100,
   inputs: fc
     .record({
@@ -199,7 +192,6 @@ const attachment = weighted<object | null>(
 export const ATTACH_DETACH: Component = {
   weight: 1,
   subject: ofKind("PersistentVolume"),
-  properties: ["workloads/lifecycle/attachments-follow-pods"],
   durationMs: 8100,
   inputs: fc
     .record({

@@ -1,12 +1,14 @@
 import { describe, expect, test } from "vitest";
 import { CONTROLLER_TABLE, CONTROLLERS } from "../../../../models/controllers/controllers.ts";
 import { OPTIONAL_RESOURCES } from "../../../../models/machinery/resources.ts";
+import { CONTROLLER_NAMES, type ControllerName } from "../../../../properties/cluster/components.ts";
+import { controlPlaneProperties } from "../../../../properties/control-plane.ts";
 import { FEATURES } from "../shared/features/index.ts";
-import { CONTROL_PLANE_FEATURES, DESCRIPTORS, PROPERTIES } from "./controllers.ts";
+import { CONTROL_PLANE_FEATURES, DESCRIPTORS } from "./controllers.ts";
 
 /** Returns the names of the controllers whose descriptors fail a check. */
-function failing(check: (descriptor: (typeof DESCRIPTORS)[string], name: string) => boolean): string[] {
-  return Object.keys(DESCRIPTORS).filter((name) => !check(DESCRIPTORS[name]!, name));
+function failing(check: (descriptor: (typeof DESCRIPTORS)[ControllerName], name: ControllerName) => boolean): string[] {
+  return (Object.keys(DESCRIPTORS) as ControllerName[]).filter((name) => !check(DESCRIPTORS[name], name));
 }
 
 describe("every controller", () => {
@@ -20,18 +22,22 @@ describe("every controller", () => {
     ]);
   });
 
-  test("has `properties` or a `component`", () => {
+  test("is among the `components` of a property that is not about every controller", () => {
+    const onlyInWholeClusters = ["replicationcontroller"];
     const ofNetworkSuite = ["service-lb-controller", "node-ipam"];
     const withoutOwnProperty = ["discovery", "custom-resource-cleanup"];
-    const unjudged = failing(({ component, properties = [] }) => component !== null || properties.length > 0);
-    expect(unjudged).toEqual([...ofNetworkSuite, ...withoutOwnProperty]);
+    const judged = controlPlaneProperties.flatMap(({ kind, components = [] }) =>
+      kind === "sometimes" || components === CONTROLLER_NAMES ? [] : components,
+    );
+    const unjudged = failing((_, name) => judged.includes(name));
+    expect(unjudged).toEqual([...onlyInWholeClusters, ...ofNetworkSuite, ...withoutOwnProperty]);
   });
 
-  test("names only properties of the suite in its `worlds` and its `component`", () => {
-    const named = Object.values(DESCRIPTORS).flatMap(({ worlds, component }) =>
-      [...worlds, component].flatMap((part) => part?.properties ?? []),
+  test("names only properties of the suite in its `worlds`", () => {
+    const named = Object.values(DESCRIPTORS).flatMap(({ worlds }) =>
+      worlds.flatMap(({ properties = [] }) => properties),
     );
-    const ids = new Set(PROPERTIES.map(({ id }) => id));
+    const ids = new Set(controlPlaneProperties.map(({ id }) => id));
     expect(named.filter((id) => !ids.has(id))).toEqual([]);
   });
 

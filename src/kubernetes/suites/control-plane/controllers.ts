@@ -1,19 +1,6 @@
 /** The descriptors of all controllers, and the parts of the suite that are derived from them. */
 
-import type { ClusterProperty } from "../../../../properties/cluster/cluster-property.ts";
-import { CLUSTER_STATE } from "../../../../properties/cluster/state-format.ts";
-import { controlPlaneProperties } from "../../../../properties/control-plane.ts";
-import { endpointsAreMirrored } from "../../../../properties/workloads/endpoints-are-mirrored.ts";
-import { endpointsObjectsFollowPods } from "../../../../properties/workloads/endpoints-objects-follow-pods.ts";
-import { attributesClassesAreProtected } from "../../../../properties/workloads/lifecycle/attributes-classes-are-protected.ts";
-import { deletionsLeaveNoOrphans } from "../../../../properties/workloads/lifecycle/deletions-leave-no-orphans.ts";
-import { namespacesEmptyInOrder } from "../../../../properties/workloads/lifecycle/namespaces-empty-in-order.ts";
-import { namespacesHaveTheirContents } from "../../../../properties/workloads/lifecycle/namespaces-have-their-contents.ts";
-import { operatorStepsAreJustified } from "../../../../properties/workloads/lifecycle/operator-steps-are-justified.ts";
-import { replicationControllersConverge } from "../../../../properties/workloads/replication-controllers-converge.ts";
-import { rolesAreAggregated } from "../../../../properties/workloads/security/roles-are-aggregated.ts";
-import { tokensFollowAccounts } from "../../../../properties/workloads/security/tokens-follow-accounts.ts";
-import { reading } from "../../../engine/checkers/state-format.ts";
+import type { ControllerName } from "../../../../properties/cluster/components.ts";
 import { AUTOSCALER } from "../components/autoscaler.ts";
 import { CRON_JOB, DISRUPTION, TTL_AFTER_FINISHED } from "../components/batch.ts";
 import type { Component } from "../components/component.ts";
@@ -43,18 +30,16 @@ import { STORAGE_WORLDS } from "../small-worlds/worlds/storage.ts";
 interface ControllerDescriptor {
   /** A list with at least one small world whose subject is the controller. Several controllers may share a list. */
   readonly worlds: readonly WorldSpec[];
-  /** The inputs of its component runs, with the ids of their properties, or null if this suite makes no such runs. */
+  /** The inputs of its component runs, or null if this suite makes no such runs. */
   readonly component: Component | null;
-  /** Properties that judge it in a whole cluster. The suite adds those that `controlPlaneProperties` lacks. */
-  readonly properties?: readonly ClusterProperty[];
   /** The workloads, features and episodes that exercise it in a whole cluster, unless another area has them. */
   readonly area?: Area;
 }
 
 /** The descriptors by the names of their controllers. Their order determines the random draws. */
-export const DESCRIPTORS: Readonly<Record<string, ControllerDescriptor>> = {
+export const DESCRIPTORS: Readonly<Record<ControllerName, ControllerDescriptor>> = {
   replicaset: { worlds: APPS_WORLDS, component: REPLICASET },
-  replicationcontroller: { worlds: APPS_WORLDS, component: null, properties: [replicationControllersConverge] },
+  replicationcontroller: { worlds: APPS_WORLDS, component: null },
   deployment: {
     worlds: APPS_WORLDS,
     component: DEPLOYMENT,
@@ -119,35 +104,27 @@ export const DESCRIPTORS: Readonly<Record<string, ControllerDescriptor>> = {
     },
   },
   "horizontal-pod-autoscaler": { worlds: APPS_WORLDS, component: AUTOSCALER },
-  "database-operator": { worlds: APPS_WORLDS, component: null, properties: [operatorStepsAreJustified] },
+  "database-operator": { worlds: APPS_WORLDS, component: null },
   "service-lb-controller": { worlds: SERVICE_WORLDS, component: null },
   "node-ipam": { worlds: SERVICE_WORLDS, component: null },
   resourcequota: { worlds: LIFECYCLE_WORLDS, component: QUOTA },
   endpointslice: { worlds: SERVICE_WORLDS, component: ENDPOINT_SLICE },
-  endpoints: { worlds: SERVICE_WORLDS, component: null, properties: [endpointsObjectsFollowPods] },
-  "endpointslice-mirroring": { worlds: SERVICE_WORLDS, component: null, properties: [endpointsAreMirrored] },
+  endpoints: { worlds: SERVICE_WORLDS, component: null },
+  "endpointslice-mirroring": { worlds: SERVICE_WORLDS, component: null },
   "garbage-collector": { worlds: LIFECYCLE_WORLDS, component: GARBAGE_COLLECTOR },
   discovery: { worlds: LIFECYCLE_WORLDS, component: null },
   "custom-resource-cleanup": { worlds: LIFECYCLE_WORLDS, component: null },
-  namespace: { worlds: LIFECYCLE_WORLDS, component: null, properties: [namespacesEmptyInOrder] },
-  serviceaccount: { worlds: LIFECYCLE_WORLDS, component: null, properties: [namespacesHaveTheirContents] },
-  "root-ca-certificate-publisher": {
-    worlds: LIFECYCLE_WORLDS,
-    component: null,
-    properties: [namespacesHaveTheirContents],
-  },
-  "serviceaccount-token": { worlds: LIFECYCLE_WORLDS, component: null, properties: [tokensFollowAccounts] },
-  "clusterrole-aggregation": { worlds: LIFECYCLE_WORLDS, component: null, properties: [rolesAreAggregated] },
+  namespace: { worlds: LIFECYCLE_WORLDS, component: null },
+  serviceaccount: { worlds: LIFECYCLE_WORLDS, component: null },
+  "root-ca-certificate-publisher": { worlds: LIFECYCLE_WORLDS, component: null },
+  "serviceaccount-token": { worlds: LIFECYCLE_WORLDS, component: null },
+  "clusterrole-aggregation": { worlds: LIFECYCLE_WORLDS, component: null },
   "node-lifecycle": { worlds: LIFECYCLE_WORLDS, component: NODE_LIFECYCLE },
   "taint-eviction": { worlds: LIFECYCLE_WORLDS, component: TAINT_EVICTION },
   "pod-garbage-collector": { worlds: LIFECYCLE_WORLDS, component: POD_GC },
   "persistentvolume-binder": { worlds: STORAGE_WORLDS, component: VOLUME_BINDER },
   "persistentvolume-attach-detach": { worlds: STORAGE_WORLDS, component: ATTACH_DETACH },
-  "volumeattributesclass-protection": {
-    worlds: STORAGE_WORLDS,
-    component: null,
-    properties: [attributesClassesAreProtected],
-  },
+  "volumeattributesclass-protection": { worlds: STORAGE_WORLDS, component: null },
 };
 
 const descriptors = Object.values(DESCRIPTORS);
@@ -156,19 +133,8 @@ const ownAreas = descriptors.flatMap(({ area }) => area ?? []);
 export const WORLDS: readonly WorldSpec[] = [...new Set(descriptors.flatMap(({ worlds }) => worlds))];
 
 export const CONTROLLER_COMPONENTS: Readonly<Record<string, Component>> = Object.fromEntries(
-  Object.entries(DESCRIPTORS).flatMap(([name, { component }]) =>
-    component === null ? [] : [[name, withCommonProperties(component)]],
-  ),
+  Object.entries(DESCRIPTORS).flatMap(([name, { component }]) => (component === null ? [] : [[name, component]])),
 );
-
-/** Adds the properties that judge every controller alike. */
-function withCommonProperties(component: Component): Component {
-  return { ...component, properties: [...component.properties, deletionsLeaveNoOrphans.id] };
-}
-
-export const PROPERTIES: readonly ClusterProperty[] = reading(CLUSTER_STATE, [
-  ...new Set([...controlPlaneProperties, ...descriptors.flatMap(({ properties = [] }) => properties)]),
-]);
 
 export const AREAS: readonly Area[] = [...ownAreas, ...Object.values(COMMON_AREAS)];
 

@@ -1,4 +1,5 @@
 import * as Schema from "effect/Schema";
+import { controlPlaneProperties } from "../../../../properties/control-plane.ts";
 import { standardProfiles } from "../../../engine/generators/profiles.ts";
 import { clusterFields } from "../../cluster/scenario/scenario.ts";
 import { lostProcessExemption } from "../../cluster/system/exemptions.ts";
@@ -8,7 +9,7 @@ import { KUBELET_COMPONENT } from "../components/kubelet/index.ts";
 import { CLUSTER_SUITE_BASE, type ClusterSuite } from "../shared/suite-base.ts";
 import { withSmallWorlds } from "../small-worlds/index.ts";
 import { controlPlaneScenario, generatedCluster } from "./arbitrary.ts";
-import { CONTROLLER_COMPONENTS, PROPERTIES, WORLDS } from "./controllers.ts";
+import { CONTROLLER_COMPONENTS, WORLDS } from "./controllers.ts";
 
 const COMPONENTS = { apiserver: APISERVER, ...CONTROLLER_COMPONENTS, kubelet: KUBELET_COMPONENT };
 
@@ -45,7 +46,7 @@ export const controlPlaneSuite: ClusterSuite = withSmallWorlds(
           long: { chaosMsMax: 180_000, operationsMax: 60, faultsMax: 30, episodesMax: 15 },
         },
       ),
-      properties: PROPERTIES,
+      properties: controlPlaneProperties,
       ...CLUSTER_SUITE_BASE,
       arbitrary: (profile, given, origin) =>
         given === undefined ? generatedCluster(profile, origin) : controlPlaneScenario(profile, given),

@@ -127,15 +127,6 @@ const otherChange: Arbitrary<Action> = fc.oneof(
 /** The proxy of `node-1`. Requests come before and after the changes have been synced. */
 export const KUBE_PROXY: Component = {
   subject: ofKind("Service"),
-  properties: [
-    "rules-match-the-view",
-    "rules-have-real-endpoints",
-    "proxies-sync-in-time",
-    "packets-follow-the-rules",
-    "flows-last-while-they-serve",
-    "local-traffic-stays",
-    "clients-stay-with-their-endpoint",
-  ].map((name) => `network/${name}`),
   durationMs: 2500,
   inputs: fc
     .record({

@@ -1,5 +1,6 @@
 import { CONTROLLERS } from "../../../../../models/controllers/controllers.ts";
 import type { ClusterProperty } from "../../../../../properties/cluster/cluster-property.ts";
+import { CONTROLLER_NAMES } from "../../../../../properties/cluster/components.ts";
 import { GARBAGE_COLLECTOR } from "../../../../../properties/workloads/lifecycle/owners.ts";
 import { remark } from "../../../../engine/checkers/remarks.ts";
 import { REAL_CONTROLLERS, type RealManagerState } from "../manager.ts";
@@ -8,6 +9,7 @@ import { Shadow } from "./shadow.ts";
 export const modelsAgree: ClusterProperty = {
   id: "real/models-agree",
   kind: "always",
+  components: CONTROLLER_NAMES,
   required: true,
   summary: "Given the same caches and answers, a controller's model makes the writes that the real controller makes.",
   source: "the models claim to follow Kubernetes' controllers",

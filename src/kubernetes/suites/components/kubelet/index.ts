@@ -1,5 +1,4 @@
 /** The component `kubelet`: one kubelet with its runtime, kubectl and the storing API. */
-import { nodeProperties } from "../../../../../properties/node/index.ts";
 import type { ScenarioError } from "../../../../raft-suites/members/name-checks.ts";
 import type { ClusterScenario } from "../../../cluster/scenario/scenario.ts";
 import { asKubeObject } from "../../../cluster/system/requests.ts";
@@ -7,12 +6,6 @@ import type { Component } from "../component.ts";
 import { storingApi } from "../storing-api.ts";
 import { KUBELET, NODE, RUNTIME } from "./events.ts";
 import { kubeletInputs } from "./inputs.ts";
-
-/**
- * The safety properties of nodes that concern other components: only the scheduler or the API server could change a
- * pod's node, and only the attach-detach controller detaches a disk.
- */
-const OF_OTHERS = ["node/node-name-set-once", "node/disks-stay-while-used"];
 
 const LEASE_NAMESPACE = { apiVersion: "v1", kind: "Namespace", metadata: { name: "kube-node-lease" } };
 
@@ -29,10 +22,6 @@ function scenarioError({ system, faults }: ClusterScenario): ScenarioError | nul
 }
 
 export const KUBELET_COMPONENT: Component = {
-  properties: [
-    ...nodeProperties.filter(({ id, kind }) => kind !== "sometimes" && !OF_OTHERS.includes(id)).map(({ id }) => id),
-    "workloads/deleted-objects-go",
-  ],
   subject: {
     name: `a Pod with the nodeName ${NODE}`,
     is: (object) => object.kind === "Pod" && (object as { spec?: { nodeName?: string } }).spec?.nodeName === NODE,
