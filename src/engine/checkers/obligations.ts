@@ -190,6 +190,13 @@ export const OBLIGATIONS = {
     reason: (id, runs) => `${id} had nothing to check in any of ${pluralize(runs, "run")}`,
     with: untestedProperties,
   },
+  "property/declared": {
+    text: "In a campaign of component runs alone, each property that you add to a built-in suite declares its components.",
+    remedy: 'Give the property the field components: a list such as ["job"], or "cluster" if it needs a whole cluster.',
+    unmet: "undecided",
+    sizeMin: "part",
+    reason: (id) => `no run checked ${id}, because it has no field components that says where it applies`,
+  },
   "requests/succeeded": {
     text: "Some request to a program gets a status below 400.",
     remedy: "Check the requests, and the program's port and output.",

@@ -24,6 +24,9 @@ export interface RemarkKind {
   readonly isOfClauses?: true;
 }
 
+/** A line only counts more properties than this. */
+const NAMED_MAX = 3;
+
 /** The kinds that have a line come in the order of their importance, because a screen has room for only a few. */
 export const REMARKS = {
   // Signs that the test checks less than the user thinks.
@@ -103,6 +106,14 @@ export const REMARKS = {
   "scenarios/need-real": {
     sentence: (_, __, files) => `These files did not run, because they need --real or --compare: ${files.join(", ")}`,
     line: (_, count) => `${pluralize(count, "saved scenario")} did not run without --real or --compare`,
+  },
+  "properties/skipped": {
+    sentence: (_, __, ids) =>
+      `these properties do not apply to the chosen runs, and --json lists them all as skippedProperties: ${ids.join(", ")}`,
+    line: (names, count) =>
+      count <= NAMED_MAX
+        ? `Not checked in these runs: ${names}`
+        : `${count} properties do not apply to these runs; --json names them`,
   },
   "properties/not-for-real": {
     sentence: (_, reason, ids) => `these properties are not checked, because ${reason}: ${ids.join(", ")}`,

@@ -17,7 +17,8 @@ import type { RunError } from "../../engine/harness/run/condition-error.ts";
 import { runSeedOf } from "../../engine/harness/suite/fast-check.ts";
 import type { AnySuite } from "../../engine/harness/suite/suite.ts";
 import { decideSuite } from "../../engine/harness/verdict/decisions.ts";
-import { checkedPropertiesOf, hasSideSearches } from "../../engine/searches/strategies.ts";
+import { skippedPropertiesOf, undeclaredCounts } from "../../engine/searches/skipped-properties.ts";
+import { hasSideSearches } from "../../engine/searches/strategies.ts";
 import { EARLY_RUNS, walksOfSuite } from "../../engine/searches/walk-budget.ts";
 import { groupBy } from "../../engine/simulator/collections.ts";
 import { displayPath } from "../../os/files.ts";
@@ -192,11 +193,16 @@ async function runPhases(
     run.change &&
     (await (await import("./change.ts")).changeResultOf(run, run.change, tally.sums.changeTally, shrinksStep));
   // A report must not list a property as passed if no search has checked it.
-  const checked = checkedPropertiesOf(suite, plan)?.concat(violations.map(({ property }) => property));
-  const properties = suite.properties.filter(({ id }) => checked?.includes(id) ?? true);
+  const skipped = skippedPropertiesOf(
+    suite,
+    plan,
+    violations.map(({ property }) => property),
+  );
+  const properties = suite.properties.filter((property) => !skipped.includes(property));
   const result = suiteResultOf({ ...suite, properties }, plan, {
     ...run.scope,
-    obligations: ineffectiveFaults,
+    ...(skipped.length > 0 && { skippedProperties: skipped.map(({ id, kind }) => ({ id, kind })) }),
+    obligations: { ...ineffectiveFaults, ...undeclaredCounts(suite, plan, skipped) },
     plannedFiles: entries.length,
     tally,
     corpus: corpus.totals,

@@ -89,6 +89,8 @@ export const KnownFindingSchema = Schema.Struct({
   replay: described(TextOrNull, "The command that replays the scenario, or else the example."),
 });
 
+const PropertyKind = Schema.Literals(["always", "eventually", "sometimes"]);
+
 /** The code and the properties that were tested. */
 const SUBJECT_FIELDS = {
   tested: optional(
@@ -101,7 +103,7 @@ const SUBJECT_FIELDS = {
         id: Schema.String,
         name: optional(Schema.String, "The name that the user has given it. Reports show it in place of the id."),
         isImplicit: optional(Schema.Boolean, "Whether seatrial adds it to every simulation of this kind."),
-        kind: Schema.Literals(["always", "eventually", "sometimes"]),
+        kind: PropertyKind,
         source: Schema.String,
         required: optional(
           Schema.Boolean,
@@ -111,6 +113,10 @@ const SUBJECT_FIELDS = {
       }),
     ),
     "The properties that were checked in each run.",
+  ),
+  skippedProperties: optional(
+    Schema.Array(Schema.Struct({ id: Schema.String, kind: PropertyKind })),
+    "The suite's other properties, which do not apply to the runs that `--search` or `--component` has chosen.",
   ),
 };
 

@@ -34,6 +34,7 @@ export interface SuiteFacts
         | "plannedFiles"
         | "defaultRuns"
         | "leftOut"
+        | "skippedProperties"
         | "obligations"
       >
     > {

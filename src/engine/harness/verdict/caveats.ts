@@ -101,6 +101,7 @@ function derivedRemarks(suite: SuiteResult, result: CampaignResult): readonly Wo
     ...(suite.searches ?? []).flatMap(({ noun, omitted }) =>
       omitted === undefined ? [] : remark("search/omitted", noun, omitted),
     ),
+    ...remarksOnSkipped(suite),
     ...worldCaveats(suite).map(extentRemark),
   ];
   if (suite.verification !== undefined) return [...remarks.map(worded), ...remarksOnVerification(suite)];
@@ -111,6 +112,12 @@ function derivedRemarks(suite: SuiteResult, result: CampaignResult): readonly Wo
     ...remarksOnClients(suite, unmet),
     ...remarksOnExemptions(suite),
   ].map(worded);
+}
+
+/** Situations check nothing, so only the result file lists the skipped ones. */
+function remarksOnSkipped({ skippedProperties = [] }: SuiteResult): readonly Remark[] {
+  const ids = skippedProperties.flatMap(({ id, kind }) => (kind === "sometimes" ? [] : id));
+  return ids.length === 0 ? [] : [remark("properties/skipped", ids)];
 }
 
 function worded(one: Remark): WordedRemark {
