@@ -31,6 +31,7 @@ interface Loss extends Applied {
 export const acknowledgedChangesSurvive: ClusterProperty = {
   id: "apiserver/acknowledged-changes-survive",
   kind: "always",
+  components: "cluster",
   summary: "Every later leader of the store has each change that an API server has acknowledged.",
   source:
     'etcd, KV API guarantees, Durability: "Any completed operations are durable"; Raft fig. 3, Leader Completeness',

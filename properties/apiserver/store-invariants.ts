@@ -45,5 +45,5 @@ function amongSeveral(property: StoreProperty): StoreProperty {
 
 /** The cast is safe for a property that reads only the members of the store, and ignores all other processes. */
 function inCluster(property: StoreProperty): ClusterProperty {
-  return property as unknown as ClusterProperty;
+  return { ...(property as unknown as ClusterProperty), components: "cluster" };
 }

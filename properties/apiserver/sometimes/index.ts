@@ -121,6 +121,7 @@ const SITUATIONS: readonly Situation[] = [
   watchesSoonBack,
   {
     id: "apiserver/sometimes/store-failover-during-a-rollout",
+    components: "cluster",
     source: "Raft 5.4: a new leader of the store must have the changes on which a rollout has already acted",
     watch(reach, context) {
       const ledger = clusterLedgerOf(context);
