@@ -25,7 +25,7 @@ function applied() {
 test("a later leader must have an acknowledged change", () => {
   expect(member(applied().acknowledge(), "m2", { role: "leader", currentTerm: 3, log }).violated).toBeNull();
   expect(member(applied().acknowledge(), "m2", { role: "leader", currentTerm: 3, log: logOf(1) }).violated).toBe(
-    "the patch of Deployment default/web that api-1 acknowledged to kubectl is lost: m2 leads term 3 of the store without its entry 1 of term 2",
+    "the patch of Deployment default/web that api-1 acknowledged to kubectl is lost: m2 leads term 3 of the store without entry 1 of term 2",
   );
 });
 

@@ -39,7 +39,7 @@ export const acknowledgedChangesSurvive: ClusterProperty = {
     const calls = callLedgerOf(context);
     const applied = new Map<Index, Applied>();
     let upTo: Index = 0;
-    /** By the id of an API call: that of its latest transaction. */
+    /** By the id of an API call: the id of its latest transaction. */
     const transactions = new Map<RequestId, RequestId>();
     /** The acknowledged API calls, by the ids of their transactions. */
     const acknowledged = new Map<RequestId, ApiCall>();
@@ -76,7 +76,7 @@ export const acknowledgedChangesSurvive: ClusterProperty = {
 
     function checkNewLeader(leader: string, state: MemberState): void {
       const losses = lossesOf(state);
-      // Most writes renew a Lease, and any other one says more about the damage.
+      // Prefer a write that is not the renewal of a Lease, because it says more about the damage.
       const loss = losses.find(({ call }) => call.request.resource !== "leases") ?? losses[0];
       if (loss === undefined) return;
       const { index, entry, call } = loss;
@@ -84,7 +84,7 @@ export const acknowledgedChangesSurvive: ClusterProperty = {
       const object = `${resourceNamed(resource).kind} ${keyOfRequest(call.request)}`;
       const term = state.raft.currentTerm;
       context.violate(
-        `the ${verb} of ${object} that ${call.server} acknowledged to ${call.from} is lost: ${leader} leads term ${term} of the store without its entry ${index} of term ${entry.term}`,
+        `the ${verb} of ${object} that ${call.server} acknowledged to ${call.from} is lost: ${leader} leads term ${term} of the store without entry ${index} of term ${entry.term}`,
         { leader, term, index, entryTerm: entry.term, call: call.id, changesLost: losses.length },
         "change-lost",
       );

@@ -1,3 +1,5 @@
+import type { StoreWorldTypes } from "../../models/client/types.ts";
+import type { Monitor } from "../../src/engine/checkers/property.ts";
 import { reading } from "../../src/engine/checkers/state-format.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { CLUSTER_STATE } from "../cluster/state-format.ts";
@@ -11,7 +13,7 @@ import { monotonicTerms } from "../raft/monotonic-terms.ts";
 import { singleVote } from "../raft/single-vote.ts";
 import { stateMachineSafetyOfEntries } from "../raft/state-machine-safety.ts";
 import { sameContent } from "../store/same-content.ts";
-import { membersOf, onMembers, type StoreProperty } from "../store/store-property.ts";
+import { isMember, membersOf, onMembers, type StoreContext, type StoreProperty } from "../store/store-property.ts";
 import { acknowledgedChangesSurvive } from "./acknowledged-changes-survive.ts";
 
 /**
@@ -32,15 +34,32 @@ export const storeInvariants: readonly ClusterProperty[] = reading(CLUSTER_STATE
     acknowledgedEntriesStay,
   ]
     .map(onMembers)
-    .concat(amongSeveral(sameContent))
+    .concat({ ...sameContent, monitor: sameContentInCluster })
     .map(inCluster),
 ]);
 
-/** Leaves out a comparison of members if the store has only one. Hashing each value adds a tenth to the cost of a run. */
-function amongSeveral(property: StoreProperty): StoreProperty {
-  const monitor: StoreProperty["monitor"] = (context) =>
-    membersOf(context.processes).length > 1 ? property.monitor(context) : {};
-  return { ...property, monitor };
+/**
+ * Hashing each value adds a tenth to the cost of a run. A sole member can differ only from its own content before a
+ * restart, so the comparison then begins with its first crash.
+ */
+function sameContentInCluster(context: StoreContext): Monitor<StoreWorldTypes> {
+  const monitor = sameContent.monitor(context);
+  if (membersOf(context.processes).length > 1) return monitor;
+  let hasCrashed = false;
+  return {
+    ...monitor,
+    onCrash(process) {
+      hasCrashed ||= isMember(process);
+      // This records the member's last content.
+      monitor.onBoot!(process);
+    },
+    onBoot(process) {
+      if (hasCrashed) monitor.onBoot!(process);
+    },
+    onStep(process, before, after, input) {
+      if (hasCrashed) monitor.onStep!(process, before, after, input);
+    },
+  };
 }
 
 /** The cast is safe for a property that reads only the members of the store, and ignores all other processes. */

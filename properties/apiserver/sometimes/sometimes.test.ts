@@ -63,7 +63,7 @@ const WAYS: Readonly<Record<string, readonly [not: Way, reached: Way]>> = {
   "store-failover-during-a-rollout": [(run) => failsOver(run, 2), (run) => failsOver(run, 1)],
 };
 
-/** The store gets a second leader while so many of a Deployment's two pods are updated. */
+/** The store gets a second leader while `updatedReplicas` of a Deployment's two pods are updated. */
 function failsOver(run: ClusterHarness, updatedReplicas: number): void {
   run.put(objectOf("Deployment", "web", { status: { replicas: 2, updatedReplicas } }));
   for (const id of ["m1", "m2"]) run.step(id, { raft: { role: "leader", application: run.content } });

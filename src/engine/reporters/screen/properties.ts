@@ -5,7 +5,7 @@ import { runCountOf } from "../../harness/verdict/statement.ts";
 import { pluralize } from "../../narration/numbers.ts";
 import { propertyNameIn } from "../../narration/property-names.ts";
 import { joinNames, printable, truncate, truncateMiddle } from "../../narration/text.ts";
-import { guaranteesOf } from "../guarantees.ts";
+import { GUARANTEES, guaranteesOf } from "../guarantees.ts";
 import { PROPERTY_STATUSES, type PropertyStatus, statusOfProperty } from "../property-status.ts";
 import type { Layout } from "./layout.ts";
 
@@ -147,7 +147,10 @@ export function summarizeProperties(suite: SuiteResult, named = new Set<string>(
     return `violates ${joinNames([...new Set(suite.violations.map(({ property }) => propertyNameIn(suite, property)))], 2)}`;
   const holds = (status: PropertyStatus) => status === "holds" || status === "known finding";
   const holding = entriesOf(suite).entries.filter(({ kind, status }) => kind !== "sometimes" && holds(status));
-  const first = holding.find(({ name }) => !named.has(name)) ?? holding[0];
+  // Every cluster checks the safety of its store too, but its suite is about what it must eventually achieve.
+  const isOwn = ({ name, kind }: Entry) => name in GUARANTEES && kind === "eventually";
+  const preferred = [...holding.filter(isOwn), ...holding];
+  const first = preferred.find(({ name }) => !named.has(name)) ?? preferred[0];
   const count = suite.properties.filter(
     (one) => one.kind !== "sometimes" && holds(statusOfProperty(one, suite)),
   ).length;

@@ -51,7 +51,7 @@ export interface ChaosPlan {
   /** The operations and faults of the run's features. */
   readonly episode?: ClusterEpisode;
   /** Generates an episode that the run has besides the random ones. */
-  readonly certainEpisode?: EpisodeGenerator;
+  readonly requiredEpisode?: EpisodeGenerator;
   /** The operations that features give to single workloads. */
   readonly steps?: readonly WorkloadStep[];
   /** The names of the features that this run enables far more often than the others. */
@@ -109,11 +109,11 @@ export function withFaultsAndOperations(
         .array(episodeIn(context), { maxLength: profile.episodesMax, size: "max" })
         .map((drawn) => (episode === undefined ? drawn : [episode, ...drawn])),
       stayDown: stayDown(context.cast),
-      certain: chaos.certainEpisode?.(context) ?? EMPTY_EPISODE,
+      required: chaos.requiredEpisode?.(context) ?? EMPTY_EPISODE,
     }),
   );
-  return parts.map(({ network, disk, skewMaxUs, workload, perturbed, faults, episodes, stayDown, certain }) => {
-    const groups = [...perturbed, ...episodes, certain];
+  return parts.map(({ network, disk, skewMaxUs, workload, perturbed, faults, episodes, stayDown, required }) => {
+    const groups = [...perturbed, ...episodes, required];
     return {
       suite,
       seed: 0,

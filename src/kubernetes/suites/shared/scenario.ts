@@ -252,7 +252,7 @@ function scenarioIn(
   const base = { suite: "control-plane", system: systemOf(drawn, own) };
   const episodeIn = (context: ClusterEpisodeContext) => clusterEpisodeArbitrary(drawn.episodes, context);
   const failovers = drawn.hasFailovers && {
-    certainEpisode: storeFailovers(base.system.config.store.electionTimeoutMs),
+    requiredEpisode: storeFailovers(base.system.config.store.electionTimeoutMs),
   };
   const generate = own === null ? withFeaturesAndChaos : withFaultsAndOperations;
   return generate(base, { ...drawn, ...failovers }, episodeIn, profile, features) as Arbitrary<ClusterScenario>;

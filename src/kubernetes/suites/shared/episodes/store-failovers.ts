@@ -35,9 +35,10 @@ const WRITES: EpisodeContext<Write>["asking"] = {
 const START_MS_MIN = 4000;
 
 /**
- * Returns the generator of three failovers, each during a rollout. One is an episode of the suite `raft`. The others aim
- * at one kind of election each, because a campaign has too few cluster runs to meet those by chance. Each failover has
- * its own third of the fault phase, because two at once would mostly leave the store without a quorum.
+ * Returns the generator of three groups of faults in the store. One is an episode of the suite `raft`, most of which
+ * change the leader. The others aim at one kind of election each, because a campaign has too few cluster runs to meet
+ * those by chance. Each group has its own third of the fault phase, because two at once would mostly leave the store
+ * without a quorum.
  */
 export function storeFailovers(electionTimeoutMs: number): EpisodeGenerator {
   return (context) => {
@@ -68,7 +69,7 @@ const rollout: Arbitrary<Rollout> = fc.record({
   earlierMs: fc.constantFrom(5, 20, 200, 1000),
 });
 
-/** Moves a failover to its time, and starts a rollout just before it. Each write changes a label of the workload. */
+/** Moves a failover to its time, and sets the workload's image just before it. Each write changes a label. */
 function duringRollout(
   { faults, workload }: Failover,
   startMs: number,
