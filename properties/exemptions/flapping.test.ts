@@ -8,9 +8,10 @@ const set = objectOf("ReplicaSet", "web", { spec: { selector: { matchLabels: lab
 const spec = { scaleTargetRef: { kind: "ReplicaSet", name: "web" } };
 
 /** The autoscaler scales down every six seconds, each time this long after the readiness of a pod has changed. */
-function scaledDown(times: number, readySeconds: number, ready = "True"): ClusterHarness {
+function scaledDown(times: number, readySeconds: number, ready = "True", otherPod?: object): ClusterHarness {
   const harness = new ClusterHarness(writesCease).after(100).put(set);
   harness.put(objectOf("HorizontalPodAutoscaler", "web", { spec }));
+  if (otherPod !== undefined) harness.put(otherPod);
   for (let i = 0; i < times; i++) {
     const lastTransitionTime = timeOf(harness.after(6).now - readySeconds * 1_000_000);
     const conditions = [{ type: "Ready", status: ready, lastTransitionTime }];
@@ -32,4 +33,11 @@ test("a workload is exempt while its autoscaler keeps removing pods that warm up
 test("and while it keeps removing pods that fail their probes for longer than the window of the metrics", () => {
   expect(scaledDown(3, 20, "False").pending).toBeNull();
   expect(scaledDown(2, 20, "False").pending).toMatch(/was written/);
+});
+
+test("and while its pods have unequal requests, which the autoscaler's formula ignores", () => {
+  const other = (cpu: string) =>
+    podOf("b", { owner: set, labels, spec: { containers: [{ name: "main", resources: { requests: { cpu } } }] } });
+  expect(scaledDown(3, 20, "True", other("100m")).pending).toBeNull();
+  expect(scaledDown(3, 20, "True", other("0")).pending).toMatch(/was written/);
 });

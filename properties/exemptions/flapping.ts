@@ -4,7 +4,17 @@ import type { Deployment, HorizontalPodAutoscaler, KubeObject, Pod } from "../..
 import type { ClusterContext } from "../cluster/cluster-property.ts";
 import { rootOf } from "../cluster/desired.ts";
 import { type ClusterLedger, clusterLedgerOf, type Stored } from "../cluster/ledger.ts";
-import { conditionOf, isReady, joinKey, keyOf, microsOf, phaseOf, same, selects } from "../cluster/objects.ts";
+import {
+  conditionOf,
+  isReady,
+  joinKey,
+  keyOf,
+  microsOf,
+  phaseOf,
+  requestOf,
+  same,
+  selects,
+} from "../cluster/objects.ts";
 
 /**
  * How long an autoscaler still counts as flapping after its last scale-down. After that time it counts as having
@@ -23,12 +33,15 @@ const REPETITIONS = 3;
  * is not counted yet (replica_calculator.go, groupPods). With a stabilization window that is shorter than this warm-up,
  * the autoscaler removes the pod, and adds another one when the load is back (concepts, Horizontal Pod Autoscaling).
  * The same happens if each new pod fails its probes for a while, because a pod that is not ready gets no load.
+ *
+ * An autoscaler can also flap if its pods have unequal requests. It multiplies the number of pods by the ratio of the
+ * utilization to the target, as if each pod had the average request, and so can overshoot in both directions.
  */
 export class Flapping {
   readonly #context: ClusterContext;
   readonly #ledger: ClusterLedger;
   /**
-   * For each scale target, how many times in a row it was scaled down during a warm-up, with the same load and spec.
+   * For each scale target, how many times in a row it was scaled down for one of these reasons, with the same load and spec.
    */
   readonly #streaks = new Map<string, { readonly count: number; readonly atUs: Micros }>();
 
@@ -45,7 +58,9 @@ export class Flapping {
       const { currentReplicas = 0, desiredReplicas = 0, lastScaleTime = "" } = after.status ?? {};
       if (desiredReplicas >= currentReplicas || lastScaleTime === (before.status?.lastScaleTime ?? "")) return;
       const target = this.#ledger.get<Deployment>(`${kind.toLowerCase()}s`, key)?.object;
-      const count = target && this.#warmsUp(target, microsOf(lastScaleTime)) ? this.#countOf(root) + 1 : 0;
+      const pods = target === undefined ? [] : this.#podsOf(target);
+      const isExplained = this.#warmsUp(pods, microsOf(lastScaleTime)) || haveUnequalRequests(pods);
+      const count = isExplained ? this.#countOf(root) + 1 : 0;
       this.#streaks.set(root, { count, atUs });
     });
   }
@@ -61,16 +76,26 @@ export class Flapping {
     return streak !== undefined && this.#context.now() - streak.atUs <= RECENT_US ? streak.count : 0;
   }
 
-  /** Whether a pod of the target runs but is not ready, or its readiness had changed within one window of the metrics. */
-  #warmsUp({ metadata, spec }: Deployment, wall: Micros): boolean {
+  #podsOf({ metadata, spec }: Deployment): readonly Pod[] {
+    return this.#ledger
+      .objects<Pod>("pods")
+      .filter((pod) => pod.metadata.namespace === metadata.namespace && selects(spec.selector, pod.metadata.labels));
+  }
+
+  /** Whether one of the pods runs but is not ready, or its readiness had changed within one window of the metrics. */
+  #warmsUp(pods: readonly Pod[], wall: Micros): boolean {
     const config = this.#context.processes.find(({ config }) => config.kind === "controllerManager")?.config;
     const settings = config?.kind === "controllerManager" ? config.settings?.["horizontal-pod-autoscaler"] : undefined;
     const { metricWindowUs } = { ...AUTOSCALER_DEFAULTS, ...settings };
-    return [...this.#ledger.all<Pod>("pods").values()].some(({ object: pod }) => {
-      if (pod.metadata.namespace !== metadata.namespace || !selects(spec.selector, pod.metadata.labels)) return false;
+    return pods.some((pod) => {
       if (phaseOf(pod) === "Running" && !isReady(pod)) return true;
       const changed = conditionOf(pod.status?.conditions, "Ready")?.lastTransitionTime;
       return changed !== undefined && wall < microsOf(changed) + metricWindowUs;
     });
   }
+}
+
+function haveUnequalRequests(pods: readonly Pod[]): boolean {
+  const running = pods.filter((pod) => phaseOf(pod) === "Running");
+  return ["cpu", "memory"].some((resource) => new Set(running.map((pod) => requestOf(pod, resource))).size > 1);
 }

@@ -5,7 +5,7 @@ export const REASONS = {
   schedule: "a CronJob keeps creating Jobs",
   preempted: "each Job of a CronJob preempts a pod",
   preemptedOnItsNode: "pods keep returning to a node on which they are preempted",
-  flapping: "an autoscaler keeps removing pods that warm up",
+  flapping: "an autoscaler keeps removing pods that warm up or have unequal requests",
   evicted: "pods keep returning to a taint that evicts them",
   noNode: "a pod fits on no node",
   noScheduler: "a pod is gated or has another scheduler",
