@@ -24,8 +24,11 @@ export const QUEUE_TIMER = "queues";
 
 export function observe(turn: ManagerTurn, event: InformerEvent): void {
   const { watching, observingAll } = turn.roster;
-  for (const at of watching.get(event.resource) ?? observingAll ?? [])
+  for (const at of watching.get(event.resource) ?? observingAll ?? []) {
+    turn.workOn(event.key, turn.controllers[at]!.name, "reacts");
     turn.controllers[at]!.observe(turn.open(at), event);
+  }
+  turn.workOn(null);
 }
 
 /** Starts each controller whose informers have completed their first lists (cache.WaitForNamedCacheSync). */
@@ -38,7 +41,9 @@ export function startControllers(turn: ManagerTurn): void {
     const open = turn.open(at);
     open.slot.started = true;
     turn.note(note.started);
+    turn.workOn("its start", controller.name, "reacts");
     controller.started?.(open);
+    turn.workOn(null);
   }
 }
 
@@ -86,7 +91,7 @@ export function takeAnswer(turn: ManagerTurn, { tag, response }: Answer): void {
   const open = turn.open(at);
   const { name, tasks } = open.slot;
   if (!mapHas(tasks, key)) throw new ModelBug(`${name} waits for no answer about ${key}`);
-  turn.workOn(key, name);
+  turn.workOn(key, name, "continues");
   if (response === null) turn.note(note.unanswered);
   proceed(turn, at, key, open.controller.answered(open, key, mapGet(tasks, key), response));
 }

@@ -15,6 +15,12 @@ import {
 export type Draft<State> = { -readonly [Field in keyof State]: State[Field] };
 
 /**
+ * @internal Whether some work on an object begins a sync, prepares one that decides in a later step, continues one, or
+ * only reacts to an event, such as a change of that object.
+ */
+export type WorkStage = "begins" | "prepares" | "continues" | "reacts";
+
+/**
  * Collects the effects of a step in order, and holds the time at which the step happens.
  *
  * The fields use `declare`, and only the constructor assigns them. A run creates one instance for every event, and a
@@ -41,7 +47,7 @@ export class StepEffects<T extends MachineTypes> {
    * @param _subject the key of the object, or null when that work ends
    * @param _worker the part of the process that does the work, such as a controller
    */
-  workOn(_subject: string | null, _worker?: string): void {}
+  workOn(_subject: string | null, _worker?: string, _stage?: WorkStage): void {}
 
   /** Records that the step has taken a rule, for coverage and for the triggers of faults. */
   note(note: Note): void {

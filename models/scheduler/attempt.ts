@@ -30,10 +30,10 @@ export const ATTEMPT_TIMER = "attempt";
  */
 export function startAttempt(turn: SchedulerTurn): void {
   const { state } = turn;
-  turn.workOn(null);
   while (state.attempt === null && state.bindings.size < state.config.bindingsMax) {
     const queued = popPod(turn);
     if (queued === null) return;
+    turn.workOn(queued.key, "scheduler", "prepares");
     const pod = turn.pod(queued.key, queued.uid);
     if (pod === null || isSkipped(turn, pod)) {
       if (pod?.metadata.deletionTimestamp !== undefined)
@@ -62,7 +62,7 @@ export function endAttempt(turn: SchedulerTurn): void {
   const { attempt, snapshot, nextStart, queue, lastDecision, storage } = turn.state;
   if (attempt === null) return;
   const { queued, pod } = attempt;
-  turn.workOn(queued.uid);
+  turn.workOn(queued.key, "scheduler", "continues");
   const profile = turn.profileFor(queued.schedulerName)!;
   const number = (lastDecision?.number ?? 0) + 1;
   const options = {

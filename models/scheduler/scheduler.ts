@@ -6,6 +6,7 @@ import {
   type Machine,
   ModelBug,
   mapEntries,
+  mapGet,
   NO_EFFECTS,
   type Step,
 } from "../kernel/index.ts";
@@ -129,14 +130,19 @@ function step(state: SchedulerState, input: Input<SchedulerTypes>, guest?: Guest
     return turn.end();
   }
   if (news !== null) {
-    for (const event of news.events) observe(turn, event);
+    for (const event of news.events) {
+      turn.workOn(event.key, "scheduler", "reacts");
+      observe(turn, event);
+    }
     for (const answer of answers) takeAnswer(turn, answer);
     if (turn.state.waiting.size > 0 && news.events.some(({ resource }) => resource !== "pods")) checkWaiting(turn);
   }
+  turn.workOn(null);
   if (turn.election.change === "elected") lead(turn);
   if (turn.state.phase === "leading" && turn.api.synced) {
     if (turn.state.runsSince === 0) turn.state.runsSince = turn.now;
     startAttempt(turn);
+    turn.workOn(null);
   }
   setQueueTimer(turn);
   return turn.end();
@@ -146,6 +152,7 @@ function takeTimer(turn: SchedulerTurn, input: Input<SchedulerTypes>): void {
   if (turn.election.take(input)) return;
   if (isTimer(input, ATTEMPT_TIMER)) endAttempt(turn);
   else if (isTimer(input, QUEUE_TIMER)) {
+    turn.workOn("its queue timer", "scheduler", "reacts");
     turn.state.wakeAt = 0;
     flushBackoff(turn);
     flushUnschedulable(turn);
@@ -155,8 +162,14 @@ function takeTimer(turn: SchedulerTurn, input: Input<SchedulerTypes>): void {
 
 function takeAnswer(turn: SchedulerTurn, answer: Answer): void {
   const tag = answer.tag as RequestTag;
-  if (tag.of === "binding") bindingAnswered(turn, tag.uid, answer);
-  else if (tag.of === "preemption") preemptionAnswered(turn, tag, answer);
+  const { bindings, preemptions } = turn.state;
+  if (tag.of === "binding") {
+    turn.workOn(mapGet(bindings, tag.uid)?.queued.key ?? null, "scheduler", "continues");
+    bindingAnswered(turn, tag.uid, answer);
+  } else if (tag.of === "preemption") {
+    turn.workOn(mapGet(preemptions, tag.uid)?.key ?? null, "scheduler", "continues");
+    preemptionAnswered(turn, tag, answer);
+  }
 }
 
 /**

@@ -213,6 +213,12 @@ export class LeaderSession {
     return (phrase, evidence) => context.violate(`${this.id} ${phrase}`, evidence);
   }
 
+  /** Like {@link reporter}, for an action that a controller has not taken. The story then begins at its last decision. */
+  stallReporter(controller: string): (phrase: string, evidence?: Evidence) => void {
+    const violate = this.reporter();
+    return (phrase, evidence) => violate(phrase, { ...evidence, shouldAct: controller });
+  }
+
   /** Like {@link reporter}, but reports at the end of the step, so that more specific properties come first. */
   lateReporter(): (phrase: string, evidence?: Evidence) => void {
     const violate = this.reporter();

@@ -34,7 +34,7 @@ function checkIdleKeys<O extends KubeObject>(
   resource: ResourceName,
   workLeft: (object: O) => string | null,
 ): void {
-  const violate = session.reporter();
+  const violate = session.stallReporter(controller);
   let checked: readonly unknown[] = [];
   session.onStep(() => {
     const { view, ledger } = session;

@@ -18,7 +18,7 @@ export const idleSlicesAreDone: ClusterProperty = {
   summary: "A service for which no write is planned has slices that list each of its pods once, as it is now.",
   source: "kubernetes pkg/controller/endpointslice/endpointslice_controller.go, event handlers; kubernetes#107927",
   monitor: eachSession((session) => {
-    const violate = session.reporter();
+    const violate = session.stallReporter(SLICE_CONTROLLER);
     let statusBefore: ControllerStatus | undefined;
     let checked: readonly unknown[] = [];
     session.onStep(() => {

@@ -74,6 +74,7 @@ export const retriesAreOnTime: ClusterProperty = {
         else if (isLate(id, overdue, input.now))
           context.violate(`${id} leaves ${overdue.key} in its ${overdue.place} queue, although it is due`, {
             scheduler: id,
+            shouldAct: "scheduler",
           });
       },
     });

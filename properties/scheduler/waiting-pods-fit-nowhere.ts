@@ -27,6 +27,7 @@ export const waitingPodsFitNowhere: ClusterProperty = {
         `${queued.key} fits on ${node}, but ${id} still has it as unschedulable, and does not try it again`,
         {
           scheduler: id,
+          shouldAct: "scheduler",
           unschedulablePlugins: queued.unschedulablePlugins,
         },
       );

@@ -22,7 +22,7 @@ export const refusedTaintsAreTriedAgain: ClusterProperty = {
   summary: "A controller whose change of a node's taints meets a conflict asks for that node again in the same sync.",
   source: "kubernetes pkg/controller/controller_utils.go, AddOrUpdateTaintOnNode: RetryOnConflict(UpdateTaintBackoff)",
   monitor: eachSession((session) => {
-    const violate = session.reporter();
+    const violate = session.stallReporter(NODE_LIFECYCLE);
     const conflicts = new Map<Sync, { readonly node: string; readonly atUs: Micros }>();
     const report = (node: string) =>
       violate(`met a conflict when it changed the taints of ${node}, and does not try again at once`);

@@ -21,7 +21,7 @@ export const autoscalersSyncPeriodically: ClusterProperty = {
   source: "kubernetes pkg/controller/podautoscaler/horizontal.go, enqueueHPA and processNextWorkItem",
   monitor: eachSession((leader) => {
     if (leader.controller(CONTROLLER) === undefined) return;
-    const violate = leader.reporter();
+    const violate = leader.stallReporter(CONTROLLER);
     /** By key: the time at which the current period of an autoscaler began. */
     const periods = new Map<string, Micros>();
     leader.onSeen(AUTOSCALERS, (key, before, after) => {

@@ -93,7 +93,7 @@ export function checkIdle<C extends Exclude<ControllerName, "horizontal-pod-auto
         if (retriesInVain(owner, status))
           context.violate(
             `${leader.id} keeps retrying ${owner.kind} ${key} with current caches and without a request`,
-            { uid: uidOf(owner) },
+            { uid: uidOf(owner), shouldAct: controller },
           );
         const namespace = ledger.get("namespaces", owner.metadata.namespace ?? "")?.object;
         if (status.isBusy(key) || isDeleting(owner) || namespace === undefined || isDeleting(namespace)) continue;
@@ -105,6 +105,7 @@ export function checkIdle<C extends Exclude<ControllerName, "horizontal-pod-auto
         if (why !== null)
           context.violate(`${leader.id} has no more work planned for ${owner.kind} ${key}, but ${why}`, {
             uid: uidOf(owner),
+            shouldAct: controller,
           });
       }
     });

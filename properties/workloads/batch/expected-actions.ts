@@ -71,7 +71,7 @@ export function watchExpectedActions(
   const looksAhead = isComponentRun(context);
   leadersOf(context).watch(context, (leader) => {
     if (leader.controller(controller) === undefined) return;
-    const violate = leader.reporter();
+    const violate = leader.stallReporter(controller);
     const isFresh = (view: View) => resources.every((resource) => view.isCurrent(resource, leader.ledger));
     const syncs = leader.latestSyncs(controller);
     const lastSync = (key: string) => syncs.get(key);

@@ -45,7 +45,7 @@ export function expectInTime(
   expectedActions: () => Iterable<ExpectedAction>,
 ): void {
   if (session.controller(controller) === undefined) return;
-  const violate = session.reporter();
+  const violate = session.stallReporter(controller);
   let lookedAt: Micros = Number.NEGATIVE_INFINITY;
   let known = new Map<string, Open>();
   let fresh: Open[] = [];

@@ -132,6 +132,11 @@ export interface Narrator<T extends MachineTypes> {
   shownState?(state: T["state"]): unknown;
   /** Returns the components that should act next. Without any, a story says what each process waits for. */
   waiters?(standstill: Standstill<T>): readonly Waiter[];
+  /**
+   * @internal Whether a property judges the decisions of controllers or schedulers. Its story then begins at such a
+   * decision, and not at the step of a server or the timer at which the property has failed.
+   */
+  judgesDecisions?(property: string): boolean;
   /** @internal Returns the objects with which the story and the page of a violation begin. */
   subjects?(scenario: ScenarioParts, explanation: string): readonly Subject[];
 }

@@ -54,7 +54,14 @@ export interface StorySubject {
   /** The fields that the property reads. With them, the story follows causes and changes of state, and not names. */
   readonly reads?: readonly FieldRead[] | undefined;
   /** The step that the incident is about, and a test for its lines. It may be earlier than the incident's event. */
-  readonly decisive?: { readonly step: TracedStep; has(line: TracedLine): boolean } | undefined;
+  readonly decisive?: DecisiveStep | undefined;
+}
+
+export interface DecisiveStep {
+  readonly step: TracedStep;
+  has(line: TracedLine): boolean;
+  /** Whether the incident comes from the step by way of later events, or from a lack of reaction to them. */
+  readonly hasSequel?: boolean;
 }
 
 /** The maximum number of calls whose sending is remembered. */
@@ -163,6 +170,9 @@ export class Story {
     return own;
   }
 
+  /** The effect that has sent a call. */
+  readonly requestOf = (call: string): Origin | undefined => this.#calls.get(call);
+
   #originOf({ who, call }: NarratedLine, own: Origin): Origin | undefined {
     if (call !== undefined) {
       if (!this.#calls.has(call) && who === own.step.process.id) this.#calls.set(call, own);
@@ -239,7 +249,8 @@ export class Story {
     const calls = new Set(decisive.flatMap(({ call }) => call ?? []));
     // Neither later events nor the step's work on other objects have led to the incident.
     const isUnrelated = ({ atUs, origin }: TracedLine) =>
-      own.length > 0 && (atUs > own.at(-1)!.atUs || origin?.step === incident.decisive!.step);
+      own.length > 0 &&
+      ((atUs > own.at(-1)!.atUs && !incident.decisive!.hasSequel) || origin?.step === incident.decisive!.step);
     const others = this.#ranked(lines, incident).filter(
       (line) => !shown.has(line.number) && !calls.has(line.call ?? "") && !isUnrelated(line),
     );

@@ -6,7 +6,13 @@ import { type Browser, chromium, type Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { CHROMIUM, QUIET } from "../../../test/browser.ts";
 import { COUNTER, inProcess, seedWith } from "../../../test/cli.ts";
-import { BROKEN_RULES, JOB_FAILS_EARLY, ONE_POD_TOO_FEW, STALE_READ } from "../../../test/fixtures/broken-rules.ts";
+import {
+  BROKEN_RULES,
+  JOB_FAILS_EARLY,
+  LEAKED_EXPECTATION,
+  ONE_POD_TOO_FEW,
+  STALE_READ,
+} from "../../../test/fixtures/broken-rules.ts";
 import { HOSTILE, suite } from "../../../test/fixtures/restarts.ts";
 import {
   canariesIn,
@@ -309,6 +315,18 @@ describe.skipIf(CHROMIUM === "")("the page of a run", () => {
     expect(await markedLine()).toMatch(/^models\/controllers\/deployment\/.*createRequest/);
     await tab("Cluster");
     expect((await objects())[0]).toBe("Deployment web ready 0/1 up-to-date 0 available 0");
+  });
+
+  test("opens a stall at the controller's last decision, and not at the step that has noticed it", async () => {
+    await openBroken("stall.html", LEAKED_EXPECTATION, "workloads/apps/idle-replicasets-are-done");
+    const decision = expect.stringMatching(/replicaset decides about default\/web-\w+: expectations-unmet/);
+    expect(await texts(".row[aria-current=true] .text")).toEqual([decision]);
+    expect(await texts(".row.violating .text")).toEqual([decision]);
+    const rule = expect.stringMatching(/^expectationsMet .*sync.ts:\d+$/);
+    expect(await texts(".where button")).toEqual([rule]);
+    await page.locator(".row", { hasText: "VIOLATED" }).click();
+    expect(await page.textContent("aside .event")).toContain("The missing action is noticed here.");
+    expect((await texts(".where button"))[0]).toEqual(rule);
   });
 
   test("has no value of a Secret in the file or in any view", async () => {

@@ -15,6 +15,7 @@ export function fullStoryLines(replay: ReplayResult, width: number): string[] {
     ...overviewLines(replay),
     ...(replay.story.length === 0 ? [] : ["  What led to it (times count from the violation):"]),
     ...eventLines(replay, width),
+    ...outlineLines(replay, width),
     ...conclusionLines(replay, width),
   ];
 }
@@ -30,6 +31,17 @@ export function conclusionLines({ conclusion }: ReplayResult, width: number): st
   if (conclusion === undefined) return [];
   const text = printable(`${truncate(conclusion.text, 160)} ${conclusion.frame.file}:${conclusion.frame.line}`);
   return ["", ...wrapText(text, width || Number.POSITIVE_INFINITY, "  ").split("\n")];
+}
+
+/** Lists the functions of the decisions. With several decisions, it leaves out the related work of all but the first. */
+export function outlineLines({ outlines = [] }: ReplayResult, width: number): string[] {
+  const wrap = (text: string, indent: string) =>
+    wrapText(printable(text), width || Number.POSITIVE_INFINITY, indent).split("\n");
+  const lines = outlines.flatMap(({ heading, facts }, i) => [
+    ...wrap(heading, "  "),
+    ...(i === 0 ? facts : facts.slice(0, 1)).flatMap((fact) => wrap(fact, "    ")),
+  ]);
+  return lines.length === 0 ? [] : ["", ...lines];
 }
 
 function subjectLines({ subjects = [] }: ReplayResult, width: number): string[] {

@@ -13,7 +13,7 @@ const pool = new WorkerPool({ workers: 1, suites: [] });
 afterAll(() => pool.close());
 
 /**
- * The first screen of `replay --verbose`, without colours and known findings. Times, event numbers, line numbers, callers and the fields of messages are removed, because every change
+ * The first screen of `replay --verbose`, without colours and known findings. Times, event numbers, line numbers, callers, lists of functions and the fields of messages are removed, because every change
  * of a model shifts them.
  */
 async function firstScreen(file: string): Promise<string> {
@@ -27,6 +27,7 @@ async function firstScreen(file: string): Promise<string> {
   return `${lines.join("\n")}\n`
     .replace(/ at [\d.]+ s, event [\d,]+$/m, "")
     .replace(/^( +(?:Receives|Is asked|Sends|Answers|Writes)[^:\n]*: \{"kind":"\w+").*/gm, "$1…}")
+    .replace(/^( {2}Functions that .*\n)( {4}.*\n)+/gm, "$1")
     .replace(/(\.ts):\d+(, \d+)*/g, "$1")
     .replace(/[\d.]+ (µs|ms|s|min) ago/g, "… ago")
     .replace(/, called by .*(?=, [^,]*$)/gm, "")

@@ -7,13 +7,15 @@ import type { StoryLine } from "../../engine/narration/story.ts";
 import { printable, truncate, truncateMiddle } from "../../engine/narration/text.ts";
 import type { ReplayResult } from "../tasks/replay.ts";
 import { type Clause, fitClauses } from "./fitting.ts";
-import { conclusionLines, overviewLines, timeTextIn } from "./full-story.ts";
+import { conclusionLines, outlineLines, overviewLines, timeTextIn } from "./full-story.ts";
 
 /** The maximum number of lines of the whole story, and of the entries in its sections. */
 const LINES_MAX = 35;
 const SUBJECTS_MAX = 2;
 const OVERVIEW_ROWS_MAX = 6;
 const WAITING_MAX = 4;
+/** The number of lines that the events keep on a narrow screen, where the lists of functions are long. */
+const EVENTS_MIN = 8;
 
 /** The maximum number of faults that are preferred to all other events. */
 const FAULTS_MAX = 6;
@@ -32,10 +34,11 @@ export function shortStoryLines(replay: ReplayResult, width: number): string[] {
     ...subjectLines(replay),
     ...overviewLines({ ...replay, overviews: replay.overviews?.slice(0, 1) ?? [] }, OVERVIEW_ROWS_MAX),
   ];
-  const after = waitingLines(replay, limit);
+  const waiting = waitingLines(replay, limit);
   const conclusion = conclusionLines(replay, width);
-  const room = LINES_MAX - before.length - after.length - conclusion.length;
-  const lines = [...before, ...eventLines(replay, limit, room), ...after];
+  const room = LINES_MAX - before.length - waiting.length - conclusion.length;
+  const outline = outlineLines(replay, width).slice(0, room - EVENTS_MIN);
+  const lines = [...before, ...eventLines(replay, limit, room - outline.length), ...waiting, ...outline];
   return [...lines.map((line) => truncate(line, limit)), ...conclusion];
 }
 

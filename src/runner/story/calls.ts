@@ -2,36 +2,35 @@
 import type { Debugger, Profiler, Runtime } from "node:inspector";
 import { type MachineTypes, StepEffects } from "../../../models/kernel/index.ts";
 import type { TracedStep } from "../../engine/narration/causes.ts";
+import type { Frame } from "../../engine/narration/frames.ts";
 import { groupBy } from "../../engine/simulator/collections.ts";
+import type { StepPart } from "../decisions/work-log.ts";
 import { Inspector } from "./inspector.ts";
-import { fileOf } from "./stacks.ts";
+import { captureStack, fileOf, framesOf } from "./stacks.ts";
 import { repeatStep } from "./step-code.ts";
-import type { Span } from "./work-log.ts";
 
 /** The maximum number of functions that are named for one step. */
 const FUNCTIONS_MAX = 48;
 /** The number of a function's first results that are shown. */
 const RESULTS_MAX = 4;
+/** The number of returns after which a function counts as the body of a loop, and is no longer watched. */
+const RETURNS_MAX = 20;
 /** The maximum number of fields in a result that is shown. */
 const FIELDS_MAX = 8;
 
 /** A function of a model or of the user. */
-interface Callee {
+export interface Callee {
   readonly name: string;
   readonly file: string;
   readonly scriptId: string;
+  /** The position and the length of its code. */
   readonly offset: number;
-}
-
-/** A step, and its work on one object. The subject is "" for the whole step. */
-export interface StepPart {
-  readonly step: TracedStep;
-  readonly span: Pick<Span, "subject" | "worker">;
+  readonly length: number;
 }
 
 /**
  * Records calls with V8's precise coverage. That discards the thread's optimized code and resets the counters of any
- * other coverage tool, so it is only for a thread that exists for the replay.
+ * other coverage tool, so it is only for a thread that seatrial has started.
  */
 export class CallRecorder {
   readonly #session = new Inspector();
@@ -54,7 +53,7 @@ export class CallRecorder {
    * @param usual other steps of the process. If there are too many functions, those that run there too are left out first
    */
   describe(part: StepPart, usual: readonly TracedStep[]): readonly string[] {
-    const all = this.#calleesOf(part);
+    const all = this.calleesOf([part]);
     let shown = all;
     if (all.length > FUNCTIONS_MAX) {
       for (const step of usual) repeatStep(step);
@@ -76,13 +75,28 @@ export class CallRecorder {
     return all.length > kept.length ? [...texts, `and ${all.length - kept.length} more`] : texts;
   }
 
-  #calleesOf(part: StepPart): readonly Callee[] {
+  /** Returns the named functions that run in some parts of steps. */
+  calleesOf(parts: readonly StepPart[]): readonly Callee[] {
     const callees = new Map<string, Callee>();
-    repeatPart(part, (isStart) => {
-      const taken = this.#take();
-      if (!isStart) for (const one of taken) callees.set(keyOf(one), one);
-    });
+    for (const part of parts)
+      repeatPart(part, (isStart) => {
+        const taken = this.#take();
+        if (!isStart) for (const one of taken) callees.set(keyOf(one), one);
+      });
     return [...callees.values()];
+  }
+
+  /** Returns the stack of the last return from one of some functions, apart from the returns of its own callers. */
+  lastReturnOf(part: StepPart, callees: readonly Callee[]): readonly Frame[] {
+    let stack: Error | undefined;
+    let lastDepth = 0;
+    const counts = new Map<Callee, number>();
+    this.#atReturns(part, callees, (callee, frames) => {
+      if (frames.length >= lastDepth) stack = captureStack();
+      lastDepth = frames.length;
+      return counts.set(callee, (counts.get(callee) ?? 0) + 1).get(callee)! < RETURNS_MAX;
+    });
+    return framesOf(stack);
   }
 
   /** Returns the named functions that have run since the last call. */
@@ -93,12 +107,35 @@ export class CallRecorder {
       if (file === null) return [];
       return functions
         .filter(({ functionName, ranges }) => ranges[0]!.count > 0 && /^[#\p{L}_$]/u.test(functionName))
-        .map(({ functionName, ranges }) => ({ name: functionName, file, scriptId, offset: ranges[0]!.startOffset }));
+        .map(({ functionName, ranges }) => {
+          const { startOffset, endOffset } = ranges[0]!;
+          return { name: functionName, file, scriptId, offset: startOffset, length: endOffset - startOffset };
+        });
     });
   }
 
-  /** Repeats a step with a breakpoint at each return of some functions. `order` is that of their first returns. */
+  /** Returns the first results of some functions. `order` is that of their first returns. */
   #resultsOf(part: StepPart, callees: readonly Callee[]) {
+    const returned = new Map<Callee, (string | null)[]>();
+    this.#atReturns(part, callees, (callee, frames) => {
+      const values = [...(returned.get(callee) ?? []), this.#valueText(frames[0]!.returnValue)];
+      returned.set(callee, values);
+      return values.length <= RESULTS_MAX && values.at(-1) !== null;
+    });
+    const results = new Map([...returned].filter(([, values]) => values[0] !== null));
+    return { results, order: [...returned.keys()] };
+  }
+
+  /**
+   * Repeats a step with a breakpoint at each return of some functions.
+   *
+   * @param onReturn returns whether it also wants the next return of that function
+   */
+  #atReturns(
+    part: StepPart,
+    callees: readonly Callee[],
+    onReturn: (callee: Callee, frames: readonly Debugger.CallFrame[]) => boolean,
+  ): void {
     const breakpoints = new Map<string, Callee>();
     for (const own of groupBy(callees, ({ scriptId }) => scriptId).values())
       for (const [callee, location] of this.#returnsOf(own)) {
@@ -110,14 +147,9 @@ export class CallRecorder {
         if ((callee ?? one) === one && breakpoints.delete(breakpointId))
           this.#session.ask("Debugger.removeBreakpoint", { breakpointId });
     };
-    const returned = new Map<Callee, (string | null)[]>();
     const onPause = ({ params }: { params: Debugger.PausedEventDataType }) => {
       const callee = breakpoints.get(params.hitBreakpoints?.[0] ?? "");
-      if (callee !== undefined) {
-        const values = [...(returned.get(callee) ?? []), this.#valueText(params.callFrames[0]!.returnValue)];
-        returned.set(callee, values);
-        if (values.length > RESULTS_MAX || values.at(-1) === null) remove(callee);
-      }
+      if (callee !== undefined && !onReturn(callee, params.callFrames)) remove(callee);
       this.#session.ask("Debugger.resume");
     };
     const activate = (active: boolean) => this.#session.ask("Debugger.setBreakpointsActive", { active });
@@ -125,8 +157,6 @@ export class CallRecorder {
     repeatPart(part, activate);
     this.#session.off("Debugger.paused", onPause);
     remove();
-    const results = new Map([...returned].filter(([, values]) => values[0] !== null));
-    return { results, order: [...returned.keys()] };
   }
 
   /** @param callees functions of one script */
@@ -174,7 +204,9 @@ function repeatPart({ step, span }: StepPart, onEdge: (isStart: boolean) => void
     isInside = isNowInside;
   };
   if (span.subject === "") enter(true);
-  else prototype.workOn = (subject, worker = "") => enter(subject === span.subject && worker === span.worker);
+  else
+    prototype.workOn = (subject, worker = "", stage) =>
+      enter(subject === span.subject && worker === span.worker && (stage === "reacts") === (span.stage === "reacts"));
   try {
     repeatStep(step);
   } finally {

@@ -6,9 +6,8 @@ import type { Waiter } from "../../engine/narration/narrator.ts";
 import { stateJson } from "../../engine/narration/state-changes.ts";
 import { formatMicros, joinNames, truncate } from "../../engine/narration/text.ts";
 import type { ProcessView } from "../../engine/simulator/system.ts";
-import type { StepPart } from "./calls.ts";
+import type { StepPart, Work, WorkLog } from "../decisions/work-log.ts";
 import type { Places } from "./places.ts";
-import type { Work, WorkLog } from "./work-log.ts";
 
 /** A component, and the facts about it. */
 export interface ComponentText {
@@ -55,7 +54,7 @@ export class ComponentNarrator {
   ofWaiter({ process, worker, subject, object, waitsFor }: Waiter): ComponentText {
     const work = this.#work.on(process, subject).get(worker);
     const last = work === undefined ? "it has never worked on it" : `it last worked on it ${this.#ago(work.last.atUs)}`;
-    const heading = `${worker === "" ? "" : `${worker} in `}${process} should act on ${object}; ${last}.`;
+    const heading = `${workerText(process, worker)} should act on ${object}; ${last}.`;
     const brief = [`${worker || process} should act on ${object}`, `it ${waitsFor}`];
     return { heading, facts: [`It ${waitsFor}.`, ...this.#rulesOf(work)], brief };
   }
@@ -114,7 +113,12 @@ export class ComponentNarrator {
 }
 
 function nameOf(process: ProcessId, { worker, subject }: StepPart["span"]): string {
-  return worker === "" ? process : `${worker} in ${process}, for ${subject}`;
+  return worker === "" ? process : `${workerText(process, worker)}, for ${subject}`;
+}
+
+/** Names a part of a process. The name of a scheduler's process already says what it is. */
+function workerText(process: ProcessId, worker: string): string {
+  return process.startsWith(worker) ? process : `${worker} in ${process}`;
 }
 
 function stateText(state: unknown): string {

@@ -13,15 +13,18 @@ import { repeatKeyOf } from "../../engine/narration/repeats.ts";
 import type { FieldRead } from "../../engine/narration/state-changes.ts";
 import { type Story, type StoryLine, type TracedLine, withoutSteps } from "../../engine/narration/story.ts";
 import { noticeKindOf, type TraceEntry } from "../../engine/simulator/trace.ts";
+import { type Decisions, findDecisions, narrateDecision } from "../decisions/decisions.ts";
+import { decisivePartOf, decisiveStepOf, inputAndEffectsOf } from "../decisions/decisive.ts";
+import { type StepPart, WorkLog } from "../decisions/work-log.ts";
 import { PROJECT_ROOT } from "../loader/project.ts";
 import { locateProperty } from "../web/code/sources.ts";
-import { CallRecorder, type StepPart } from "./calls.ts";
+import { CallRecorder } from "./calls.ts";
 import { ComponentNarrator, type ComponentText } from "./components.ts";
 import { type Conclusion, concludeLines, concludeStep, concludeWaiting, readChangesOf } from "./conclusion.ts";
-import { decisivePartOf, inputAndEffectsOf, isLineOf } from "./decisive.ts";
+import { mayInspect } from "./inspector.ts";
+import { type Outline, Outliner } from "./outline.ts";
 import { Places } from "./places.ts";
 import { captureStack, framesOf } from "./stacks.ts";
-import { WorkLog } from "./work-log.ts";
 
 /** The story of a violation, with the source code behind it. */
 export interface Explanation {
@@ -32,6 +35,10 @@ export interface Explanation {
   readonly decisive: readonly ComponentText[];
   /** For a safety property: the last rules of the components whose steps led to the violation. */
   readonly rules: readonly ComponentText[];
+  /** The code of the decisions of controllers and schedulers that the violation is about. */
+  readonly outlines?: readonly Outline[];
+  /** The component whose decision is the decisive step, and the function and the line of that decision. */
+  readonly decided?: { readonly decidedBy: string; readonly decidedAt: string };
   /** The line of the code with which the story ends. */
   readonly conclusion?: Conclusion;
   /** The property's `FILE:LINE`. For a user's property, that is the line that creates it. */
@@ -62,6 +69,9 @@ const RECENT_US = 1_000_000;
 /** The number of last lines of a story that get all their places, including the rules of the receiver of a call. */
 const DECISIVE_LINES = 3;
 
+/** The number of the line about a decision, which is not among the narrated lines of the run. */
+const DECISION_NUMBER = Number.MAX_SAFE_INTEGER;
+
 /** Observes a replay, and explains its violation. */
 export class Explainer {
   readonly #story: Story;
@@ -87,7 +97,7 @@ export class Explainer {
 
   take(entry: TraceEntry, lines: readonly NarratedLine[]): void {
     const origin = this.#story.take(entry, lines);
-    if (origin !== null && entry.what.kind !== "lost") this.#work.take(origin);
+    if (origin !== null && entry.what.kind !== "lost") this.#work.take(origin, lines, this.#story.requestOf);
     if (noticeKindOf(entry.what) === "violation") this.#check = captureStack();
   }
 
@@ -102,20 +112,18 @@ export class Explainer {
   #explain(violation: Violation, property: Property<MachineTypes> | undefined): Explanation {
     const reads = this.#readsOf(property, violation);
     const isPending = property?.kind === "eventually";
-    const waiters = isPending ? this.#waitersOf(violation) : [];
-    const evidence = { ...violation.evidence, waiting: waiters.flatMap(({ about }) => about) };
-    const part = isPending ? null : decisivePartOf(violation, this.#story.causes, this.#work);
-    const decisive = part
-      ? { step: part.step, has: (line: TracedLine) => isLineOf(part, line, this.#work) }
-      : undefined;
-    const lines = this.#story
-      .traced({ ...violation, ...(waiters.length > 0 && { evidence }), reads, decisive })
-      .map((line) => (decisive?.has(line) ? { ...line, isDecisive: true } : line));
+    const { causes } = this.#story;
+    const decisions = findDecisions(violation, isPending, { narrator: this.#narrator, causes, work: this.#work });
+    const { decisive: decision, waiters } = decisions;
+    const part = decision?.part ?? (isPending ? null : decisivePartOf(violation, causes, this.#work));
+    const lines = this.#linesOf(violation, decisions, part, reads);
     const check = framesOf(this.#check)[0] ?? definitionOf(property);
     const own = property?.isImplicit ? undefined : (framesOf(property?.creation)[0] ?? check);
     const story =
       reads === undefined ? this.#withRules(lines) : this.#withCode(joinBroadcasts(withoutIdleTimers(lines)), reads);
+    const { outlines, conclusion: decided } = this.#outline(violation, property?.source ?? "", decisions);
     const conclusion =
+      decided ??
       (reads === undefined ? this.#concludeModel(violation, property, part, waiters[0]) : undefined) ??
       concludeLines(story, isProgramConfig((part?.step ?? lines.findLast(({ step }) => step)?.step)?.process.config));
     return {
@@ -130,12 +138,58 @@ export class Explainer {
           : line,
       ),
       ...(conclusion && { conclusion }),
+      ...(outlines.length > 0 && { outlines }),
+      ...(decision &&
+        decided && { decided: { decidedBy: decision.pass.worker, decidedAt: framesText([decided.frame]) } }),
       waiting: isPending ? this.#waiting(violation, waiters, reads) : [],
       rules: isPending || reads !== undefined ? [] : this.#lastRules(violation, lines, part),
-      decisive: part === null || isProgramConfig(part.step.process.config) ? [] : [this.#describe(part, violation)],
+      decisive:
+        isPending || part === null || isProgramConfig(part.step.process.config)
+          ? []
+          : [this.#describe(part, violation)],
       ...(own && { checkedAt: `${own.file}:${own.line}` }),
       ...(check && { checkedIn: framesText([check]) }),
     };
+  }
+
+  /** Selects the lines of the story, and marks those of the decisive step. */
+  #linesOf(
+    violation: Violation,
+    { decisive: decision, waiters }: Decisions,
+    part: StepPart | null,
+    reads: readonly FieldRead[] | undefined,
+  ): readonly TracedLine[] {
+    const evidence = { ...violation.evidence, waiting: waiters.flatMap(({ about }) => about) };
+    const decisive = part ? decisiveStepOf(part, this.#work, decision !== null) : undefined;
+    const has = (line: TracedLine) => decisive?.has(line) === true;
+    const lines = this.#story
+      .traced({ ...violation, ...(waiters.length > 0 && { evidence }), reads, decisive })
+      .map((line) => (has(line) ? { ...line, isDecisive: true } : line));
+    if (decision === null || (!decision.isStall && lines.some(has))) return lines;
+    const { step } = decision.part;
+    const { event, atUs } = step;
+    const line = { ...narrateDecision(decision), event, atUs, number: DECISION_NUMBER, isDecisive: true, step };
+    const isBefore = (one: TracedLine) =>
+      one.atUs < atUs || (one.atUs === atUs && (one.event < event || (one.event === event && one.who !== line.who)));
+    const at = lines.findLastIndex(isBefore) + 1;
+    return lines.toSpliced(at, 0, { ...line, origin: { step, effect: null, event, atUs } });
+  }
+
+  /** Finds the code of the decisions, and the line of the decisive one. */
+  #outline(violation: Violation, source: string, { decisive, all }: Decisions) {
+    const describe = (recorder: CallRecorder | null) => {
+      const outliner = new Outliner(violation, source, this.#work, this.#places, recorder);
+      const outlines = all.slice(0, CALLERS_MAX).flatMap((one) => outliner.outline(one) ?? []);
+      return { outlines, conclusion: decisive === null ? undefined : outliner.conclude(decisive) };
+    };
+    if (all.length === 0 || !mayInspect()) return describe(null);
+    try {
+      this.#recorder ??= new CallRecorder();
+    } catch {
+      // Node's permission model, for example, forbids the inspector.
+      return describe(null);
+    }
+    return describe(this.#recorder);
   }
 
   #concludeModel(
@@ -173,19 +227,6 @@ export class Explainer {
     });
     if (framesOf(this.#check).length === 0) this.#check = stacks.findLast((stack) => framesOf(stack).length > 0);
     return reads;
-  }
-
-  #waitersOf({ explanation }: Violation): readonly Waiter[] {
-    const standstill = {
-      explanation,
-      processes: this.#story.causes.processes,
-      nowOf: (id: string) => {
-        const given = this.#work.on(id, "").get("")?.last.given;
-        return given ? ("input" in given ? given.input : given.reading).now : 0;
-      },
-      subjectsOf: (id: string, worker: string) => this.#work.subjectsOf(id, worker),
-    };
-    return this.#narrator.waiters?.(standstill) ?? [];
   }
 
   /** Without waiters, describes the processes that the property reads or names, starting with the one it read last. */

@@ -2,8 +2,8 @@ import { isProgramConfig } from "../../engine/harness/suite/sandbox.ts";
 import type { Origin, TracedStep } from "../../engine/narration/causes.ts";
 import { type Frame, framesText } from "../../engine/narration/frames.ts";
 import type { TracedLine } from "../../engine/narration/story.ts";
+import type { Span, WorkLog } from "../decisions/work-log.ts";
 import { codeOfStep, type StepCode } from "./step-code.ts";
-import type { Span, WorkLog } from "./work-log.ts";
 
 /** The maximum number of rules that are named for one step. */
 const RULES_MAX = 3;
@@ -105,6 +105,11 @@ export class Places {
     return `${name.split("/").slice(-2).join("/")} in ${framesText([frame])}${called}`;
   }
 
+  /** The stack that added an effect, with the innermost frame first. */
+  stackOf({ step, effect }: Origin): readonly Frame[] {
+    return this.#codeOf(step)?.ofEffect(effect!) ?? [];
+  }
+
   /** The line that added an effect. */
   ofEffect({ step, effect }: Origin): string {
     return framesText(this.#codeOf(step)?.ofEffect(effect!).slice(0, 1) ?? []);
@@ -130,7 +135,7 @@ export class Places {
   }
 }
 
-function isOwnCode({ file }: Frame): boolean {
+export function isOwnCode({ file }: Pick<Frame, "file">): boolean {
   return !file.includes("models/machinery/");
 }
 

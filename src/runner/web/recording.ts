@@ -1,18 +1,22 @@
 import type { Draft, MachineTypes, Micros, ProcessId } from "../../../models/kernel/index.ts";
 import { fieldsReadBy } from "../../engine/harness/run/reads.ts";
-import { type RunResult, runInSlices, runScenario } from "../../engine/harness/run/run.ts";
+import { type RunResult, runInSlices, runScenario, type Violation } from "../../engine/harness/run/run.ts";
 import type { Scenario } from "../../engine/harness/suite/scenario.ts";
 import type { AnySuite } from "../../engine/harness/suite/suite.ts";
+import type { TracedStep } from "../../engine/narration/causes.ts";
 import { describeFaultStart } from "../../engine/narration/faults.ts";
-import { type NarratedLine, WEIGHT } from "../../engine/narration/narrator.ts";
+import { type NarratedLine, type Narrator, WEIGHT } from "../../engine/narration/narrator.ts";
 import { PlainNarrator } from "../../engine/narration/plain.ts";
 import { Story } from "../../engine/narration/story.ts";
 import { narrationOf } from "../../engine/narration/trace-lines.ts";
 import { countUpTo } from "../../engine/simulator/collections.ts";
 import type { TraceEntry } from "../../engine/simulator/trace.ts";
 import { noticeKindOf } from "../../engine/simulator/trace.ts";
+import { type Decision, findDecisions, narrateDecision } from "../decisions/decisions.ts";
+import { decisiveStepOf } from "../decisions/decisive.ts";
+import { WorkLog } from "../decisions/work-log.ts";
 import type { Probes } from "./code/calls.ts";
-import { type LineOrigin, StepLog } from "./code/steps.ts";
+import { type LineOrigin, type RecordedStep, StepLog } from "./code/steps.ts";
 
 /** A line of a run, as the page shows it. */
 export interface Row extends NarratedLine {
@@ -64,8 +68,10 @@ export interface Recording {
   /** The time of each event. */
   readonly times: readonly Micros[];
   readonly result: RunResult;
-  /** The indexes of the rows about the step or effect at which the property failed. */
+  /** The indexes of the rows about the step or effect at which the property failed, or of the row `lastDecision`. */
   readonly violating?: readonly number[];
+  /** For a missing action: the index of the row about the last decision of the component that should have acted. */
+  readonly lastDecision?: number;
   /**
    * The step that produced each trace line (row). Recorded only if the page's script is instrumented to track which
    * statements run.
@@ -87,7 +93,7 @@ export interface DisplayedRun {
 /** Runs a scenario, and returns a recording of the whole run. */
 export function recordRun(suite: AnySuite, scenario: Scenario, probes: Probes | null = null): Recording {
   const recorder = new Recorder(suite, scenario, probes);
-  const result = runScenario(suite, scenario, { trace: recorder });
+  const result = recorder.work.during(() => runScenario(suite, scenario, { trace: recorder }));
   return recorder.end(result);
 }
 
@@ -107,10 +113,17 @@ export function* recordInSlices(
   probes: Probes | null = null,
 ): Generator<Micros, Recording> {
   const recorder = new Recorder(suite, scenario, probes);
-  return recorder.end(yield* runInSlices(suite, scenario, { trace: recorder }, SLICE_EVENTS));
+  const slices = runInSlices(suite, scenario, { trace: recorder }, SLICE_EVENTS);
+  for (;;) {
+    const slice = recorder.work.during(() => slices.next());
+    if (slice.done === true) return recorder.end(slice.value);
+    yield slice.value;
+  }
 }
 
 class Recorder {
+  readonly work = new WorkLog();
+  readonly #narrator: Narrator<MachineTypes>;
   readonly #narrate: (entry: TraceEntry) => readonly NarratedLine[];
   readonly #story: Story;
   readonly #rows: Row[] = [];
@@ -124,6 +137,7 @@ class Recorder {
   readonly #scenario: Scenario;
   readonly #steps: StepLog | null;
   readonly #origins: (LineOrigin | null)[] = [];
+  readonly #recordedSteps = new WeakMap<TracedStep, RecordedStep>();
   /**
    * The indexes of the latest trace lines (rows) about a step or an effect of the current event. If a property fails
    * next, these lines are marked as the place of the violation.
@@ -138,6 +152,7 @@ class Recorder {
     this.#scenario = scenario;
     this.#steps = probes === null ? null : new StepLog(probes);
     const narrator = suite.narrator?.() ?? new PlainNarrator();
+    this.#narrator = narrator;
     this.#narrate = narrationOf(narrator);
     this.#followsState = narrator.shownState !== undefined;
   }
@@ -151,6 +166,8 @@ class Recorder {
     const origin = this.#story.take(entry, lines);
     this.#watchForViolation(entry, lines);
     if (this.#steps !== null) this.#origins.push(...this.#steps.take(entry, lines));
+    if (origin !== null && entry.what.kind !== "lost") this.work.take(origin, lines, this.#story.requestOf);
+    if (origin?.effect === null && this.#steps?.current) this.#recordedSteps.set(origin.step, this.#steps.current.step);
     const sent =
       entry.what.kind === "step" && entry.what.input.kind === "receive" ? (origin?.step.cause ?? null) : null;
     for (const one of lines) {
@@ -170,10 +187,15 @@ class Recorder {
     );
     const { processes } = this.#story.causes;
     const reads = failed && this.#followsState ? fieldsReadBy(failed, processes, virtualUs) : undefined;
-    const storyLines = verdict.kind === "violated" ? this.#story.of({ ...verdict.violation, reads }) : [];
+    const violation = verdict.kind === "violated" ? verdict.violation : null;
+    const stall = violation && this.#stallOf(violation, failed?.kind === "eventually");
+    const decisive = stall ? decisiveStepOf(stall.part, this.work, true) : undefined;
+    const storyLines = violation === null ? [] : this.#story.of({ ...violation, reads, decisive });
+    const lastDecision = stall ? this.#addRowOf(stall) : undefined;
     const notes = new Map(storyLines.map((line) => [keyOf(line), line.note]));
     // A time limit that passes is not the fault of the step before it.
-    const violating = failed?.kind === "always" ? this.#violating : [];
+    const observed = failed?.kind === "always" ? this.#violating : [];
+    const violating = lastDecision === undefined ? observed : [lastDecision];
     const story = this.#rows.flatMap((row, i) =>
       notes.has(keyOf(row)) || isViolationRow(row) || violating.includes(i) ? [i] : [],
     );
@@ -191,8 +213,31 @@ class Recorder {
       times: this.#times,
       result,
       violating,
+      ...(lastDecision !== undefined && { lastDecision }),
       ...(this.#steps === null ? {} : { origins: this.#origins, violationProbes: this.#violationProbes }),
     };
+  }
+
+  /** The last decision before a missing action. Null for any other violation. */
+  #stallOf(violation: Violation, isPending: boolean): Decision | null {
+    const observed = { narrator: this.#narrator, causes: this.#story.causes, work: this.work };
+    const { decisive } = findDecisions(violation, isPending, observed);
+    return decisive?.isStall ? decisive : null;
+  }
+
+  /** Inserts a row about a decision after the input of its step, and returns its index. */
+  #addRowOf(decision: Decision): number {
+    const { step } = decision.part;
+    const { event, atUs } = step;
+    const line = narrateDecision(decision);
+    const next = this.#rows.findIndex((row) => row.event > event || (row.event === event && row.sentEvent === null));
+    const place = next < 0 ? this.#rows.length : next;
+    this.#rows.splice(place, 0, { ...line, event, atUs, sentUs: null, sentEvent: null });
+    const recorded = this.#recordedSteps.get(step);
+    const effect = step.effects[decision.rules.at(-1)?.effect ?? -1] ?? null;
+    this.#origins.splice(place, 0, recorded === undefined ? null : { step: recorded, effect });
+    for (const fault of this.#faults) if (fault.place! >= place) fault.place!++;
+    return place;
   }
 
   /**

@@ -67,6 +67,10 @@ export class ClusterNarrator implements Narrator<ClusterTypes> {
     return findWaiters(this.#writes.objects, standstill);
   }
 
+  judgesDecisions(property: string): boolean {
+    return /^(workloads|scheduler|network)\//.test(property);
+  }
+
   #inputLines(id: string, input: Input<ClusterTypes>, before: State, after: State, atUs: number): NarratedLine[] {
     if (after.kind === "member" && before.kind === "member") {
       const raftInput = raftInputOf(input);

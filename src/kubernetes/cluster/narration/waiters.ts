@@ -3,7 +3,7 @@ import type { ClusterTypes } from "../../../../models/cluster/types.ts";
 import type { ControllerSlot } from "../../../../models/controllers/types.ts";
 import { isObject, type Micros, mapEntries, mapGet, mapHas, type OrderedMap } from "../../../../models/kernel/index.ts";
 import type { KubeletState } from "../../../../models/kubelet/types.ts";
-import type { KubeObject, Pod } from "../../../../models/machinery/kinds/index.ts";
+import type { KubeObject, PersistentVolumeClaim, Pod, ReplicaSet } from "../../../../models/machinery/kinds/index.ts";
 import { controllerOf, isDeleting, keyFor, keyOf } from "../../../../models/machinery/meta.ts";
 import type { SchedulerState } from "../../../../models/scheduler/types.ts";
 import { isReady, isTerminal } from "../../../../properties/cluster/objects.ts";
@@ -18,7 +18,7 @@ const MEMORY_MAX = 160;
 
 /**
  * Returns the components for the objects that the explanation names, and for those that they depend on. The component
- * at the end of that chain comes first.
+ * at the end of that chain comes first, unless its object needs nothing more.
  */
 export function findWaiters(objects: readonly KubeObject[], standstill: Standstill<ClusterTypes>): readonly Waiter[] {
   const { explanation } = standstill;
@@ -34,9 +34,20 @@ export function findWaiters(objects: readonly KubeObject[], standstill: Standsti
   for (const object of chain) if (object.kind === "Node" && chain.size > 1) chain.delete(object);
   for (const object of chain) for (const next of blockersOf(object, objects, chain)) chain.add(next);
   return [...chain]
-    .flatMap((object) => waitersFor(object, objects, standstill))
+    .flatMap((object) => waitersFor(object, objects, standstill).map((waiter) => ({ object, waiter })))
     .slice(0, WAITERS_MAX)
-    .reverse();
+    .reverse()
+    .sort((a, b) => Number(isSettled(a.object)) - Number(isSettled(b.object)))
+    .map(({ waiter }) => waiter);
+}
+
+/** Whether an object is as its own spec asks: a pod is ready, a claim is bound, or a ReplicaSet has all its pods. */
+function isSettled(object: KubeObject): boolean {
+  if (isDeleting(object)) return false;
+  if (object.kind === "Pod") return isReady(object as Pod);
+  if (object.kind === "PersistentVolumeClaim") return (object as PersistentVolumeClaim).status?.phase === "Bound";
+  const { kind, spec, status } = object as ReplicaSet;
+  return kind === "ReplicaSet" && (status?.availableReplicas ?? 0) === spec.replicas;
 }
 
 /** The claims of a pod that has not started, or else an unfinished pod of a workload and the ReplicaSets of a Deployment. */
@@ -89,7 +100,7 @@ function waitersFor(
     if (state.kind === "kubelet" && state.config.node === node)
       ofNodes.push(waiter("", uid, kubeletWait(state, uid, now)));
     if (state.kind === "scheduler" && state.election.leading && node === "")
-      ofNodes.push(waiter("", uid, schedulerWait(state, uid)));
+      ofNodes.push(waiter("scheduler", key, schedulerWait(state, uid)));
     if (state.kind !== "controllerManager" || state.phase !== "leading") continue;
     const own = state.slots.find(({ name }) => name === object.kind.toLowerCase());
     for (const slot of own === undefined ? state.slots : [own]) {

@@ -82,9 +82,9 @@ function suiteIn(suites: readonly AnySuite[], { suite: wanted, properties }: Pag
   return { ...suite, properties: suite.properties.filter(({ id }) => properties?.includes(id) ?? true) };
 }
 
-/** Returns the index of the row to select initially: the violation, or else the last row. */
-function initialPlace({ rows }: Recording): number {
-  const verdict = rows.findIndex(isViolationRow);
+/** Returns the index of the row to select initially: the last decision before a stall, the violation, or the last row. */
+function initialPlace({ rows, lastDecision }: Recording): number {
+  const verdict = lastDecision ?? rows.findIndex(isViolationRow);
   return verdict < 0 ? rows.length - 1 : verdict;
 }
 

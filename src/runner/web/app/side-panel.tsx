@@ -69,7 +69,9 @@ export function SidePanel(properties: Properties) {
   const yaml = extensions.find((one) => one.yaml !== undefined)?.yaml;
 
   const isViolation = row !== null && isViolationRow(row);
-  // The rule behind a violation is that of the step at which it showed.
+  const violationText =
+    recording.lastDecision === undefined ? "The property is violated here." : "The missing action is noticed here.";
+  // The rule behind a violation is that of the step at which it showed, or of the last decision before a stall.
   const stepPlace = isViolation ? (recording.violating?.at(-1) ?? -1) : place;
   const origin = recording.origins?.[stepPlace] ?? null;
   const stepRow = recording.rows[stepPlace];
@@ -93,7 +95,8 @@ export function SidePanel(properties: Properties) {
         <>
           <p class="event" aria-live="polite">
             <time>{(row.atUs / 1e6).toFixed(6)} s</time> <b>{actorsText(row)}</b>{" "}
-            {isViolation ? <b class="violated">The property is violated here.</b> : row.what}
+            {isViolation ? <b class="violated">{violationText}</b> : row.what}
+            {place === recording.lastDecision && <b class="violated"> This is its last decision about the object.</b>}
           </p>
           <dl class="where">
             {code?.site && <Where title="Rule" site={code.site} location={locationOf(code.site)} onClick={showRule} />}

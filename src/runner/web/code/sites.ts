@@ -55,6 +55,7 @@ export function siteOfStep(ran: ProbedStep, row: LineHint | null): Site | null {
 export function siteOfEffect(ran: ProbedStep, effect: AnyEffect, what: string): Site | null {
   const at = ran.effects.findIndex((other) => deepEqual(other, effect));
   const noted = notedIn(ran, rulesTakenIn(ran.effects.slice(0, at + 1))).toReversed();
+  if (effect.kind === "note") return ran.rules.find(({ name }) => name === effect.name)?.site ?? handlerOf(ran);
   const request = siteOfRequest(ran, effect);
   if (request === null)
     return siteOfContent(ran, effect) ?? siteOfOperation(ran, effect, what) ?? noted[0] ?? handlerOf(ran);

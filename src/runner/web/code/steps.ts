@@ -69,6 +69,11 @@ export class StepLog {
     return probesSince(this.#probes, this.#count);
   }
 
+  /** The origin of the latest trace entry. */
+  get current(): LineOrigin | null {
+    return this.#current;
+  }
+
   /**
    * Processes a trace entry, and returns the origin of each of its lines. The origin is null for a line that no step
    * produced.

@@ -5,10 +5,9 @@ import type { CausalityTracker, TracedStep } from "../../engine/narration/causes
 import type { Replacer } from "../../engine/narration/redactor.ts";
 import { mentionsName } from "../../engine/narration/relevance.ts";
 import { stateJson } from "../../engine/narration/state-changes.ts";
-import type { TracedLine } from "../../engine/narration/story.ts";
+import type { DecisiveStep, TracedLine } from "../../engine/narration/story.ts";
 import { truncateMiddle } from "../../engine/narration/text.ts";
-import type { StepPart } from "./calls.ts";
-import type { WorkLog } from "./work-log.ts";
+import type { StepPart, WorkLog } from "./work-log.ts";
 
 /** The maximum number of effects that are listed, and the maximum length of a message or a record. */
 const EFFECTS_MAX = 4;
@@ -20,6 +19,8 @@ const VALUE_MAX = 300;
  */
 export function decisivePartOf(violation: Violation, causes: CausalityTracker, work: WorkLog): StepPart | null {
   const { property, explanation, evidence, event, atUs } = violation;
+  // A missing action is noticed in whichever step comes next.
+  if (evidence["shouldAct"] !== undefined) return null;
   const judged =
     causes.stepAt(evidence["process"], evidence["stepAtUs"]) ?? senderOf(causes.stepOf(event), evidence["answeredBy"]);
   const step = judged ?? causes.stepOf(event);
@@ -30,8 +31,6 @@ export function decisivePartOf(violation: Violation, causes: CausalityTracker, w
   // Several controllers may use the same key, each for its own kind of object.
   const rankOf = ({ span, step: last }: StepPart) => Number(words.includes(span.worker)) + 2 * Number(last === step);
   const [best] = named.toSorted((a, b) => rankOf(b) - rankOf(a) || b.step.number - a.step.number);
-  // An action that is overdue is noticed in whichever step comes next.
-  if (best === undefined && evidence["overdueMs"] !== undefined) return null;
   return best !== undefined && judged === null ? best : { step, span: work.spansWithEffects(step).at(-1)! };
 }
 
@@ -41,8 +40,13 @@ function senderOf(step: TracedStep | null, server: unknown): TracedStep | null {
   return sender !== undefined && sender.process.id === server ? sender : null;
 }
 
+/** Describes a part of a step for the selection of a story's lines. */
+export function decisiveStepOf(part: StepPart, work: WorkLog, hasSequel: boolean): DecisiveStep {
+  return { step: part.step, has: (line) => isLineOf(part, line, work), hasSequel };
+}
+
 /** Whether a line is about the input of a part's step, or about what the part did. */
-export function isLineOf(part: StepPart, { step, origin }: TracedLine, work: WorkLog): boolean {
+function isLineOf(part: StepPart, { step, origin }: TracedLine, work: WorkLog): boolean {
   if (origin?.step === part.step && origin.effect !== null) return isEffectOf(part, origin.effect, work);
   return step === part.step;
 }
