@@ -1,4 +1,5 @@
 import { describeAffected } from "../harness/edits/known-findings.ts";
+import { describeOther, describeOthers, type FailureGroup, groupFailures } from "../harness/results/failure-groups.ts";
 import type { CampaignResult, SuiteResult, ViolationRow } from "../harness/results/result.ts";
 import { sentencesOf } from "../harness/results/violation-rows.ts";
 import { isConditionError, isContractError } from "../harness/run/condition-error.ts";
@@ -80,9 +81,10 @@ export function renderMarkdown(given: CampaignResult, { coverage }: MarkdownOpti
   for (const suite of result.suites) add(RANK.failure, clientsPart(suite));
   const [first] = result.suites.flatMap(({ violations }) => violations);
   for (const suite of result.suites)
-    for (const violation of suite.violations) {
-      add(RANK.failure, violationPart(violation, suite));
-      add(RANK.story, storyPart(violation, violation === first));
+    for (const group of groupFailures(suite.violations)) {
+      add(RANK.failure, violationPart(group.first, suite));
+      add(RANK.story, storyPart(group.first, group.first === first));
+      add(RANK.failure, othersPart(group, suite));
     }
   const recording = describeRecording(result);
   add(RANK.failure, recording === null ? [] : [text(recording)]);
@@ -194,6 +196,15 @@ function violationPart(violation: ViolationRow, suite: SuiteResult, isPreexistin
     ...(scenarioFile === null ? [] : ["", `Counterexample: ${code(scenarioFile)}`]),
     ...(replay === null ? [] : ["", ...codeBlock([replay])]),
   ];
+}
+
+function othersPart(group: FailureGroup, suite: SuiteResult): string[] {
+  const items = group.others.flatMap((row) => [
+    "",
+    `- ${text(describeOther(row, propertyNameIn(suite, row.property)))}`,
+    ...(row.replay === null ? [] : codeBlock([row.replay]).map((line) => `  ${line}`)),
+  ]);
+  return items.length === 0 ? [] : [text(describeOthers(group)), ...items];
 }
 
 function storyPart({ story = [] }: ViolationRow, isOpen: boolean): string[] {

@@ -207,7 +207,10 @@ export class ViolationCollector {
     );
   }
 
-  async #storyOf({ scenario, row }: Finished): Promise<Pick<ViolationRow, "story" | "checkedAt">> {
+  async #storyOf({
+    scenario,
+    row,
+  }: Finished): Promise<Pick<ViolationRow, "story" | "checkedAt" | "decidedBy" | "decidedAt">> {
     const { pool, signal } = this.#context;
     if (signal.aborted || row.isAbridged) return {};
     const replaying = pool.run("retell", { suite: this.#suite, scenario });
@@ -215,8 +218,8 @@ export class ViolationCollector {
     if (replayed === null) return {};
     const story = storyLines(replayed, STORY_FORMAT.width);
     // The row of a file that expects something else is not about the property that its run violates.
-    const checkedAt = violationOf(replayed.outcome)?.property === row.property ? replayed.checkedAt : undefined;
-    return { ...(story.length > 0 && { story }), ...(checkedAt !== undefined && { checkedAt }) };
+    const { checkedAt, decided } = violationOf(replayed.outcome)?.property === row.property ? replayed : {};
+    return { ...(story.length > 0 && { story }), ...(checkedAt !== undefined && { checkedAt }), ...decided };
   }
 
   #keepFile({ entry, mismatch, result, occurrences }: FailingFile, cause: string, isAbridged: boolean): Finished {

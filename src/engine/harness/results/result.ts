@@ -56,6 +56,8 @@ export const ViolationSchema = Schema.Struct({
   page: optional(Schema.String, "The page about the failure, if `--html` asked for one."),
   story: optional(Texts, "The events that led to the violation, as `replay` prints them."),
   checkedAt: optional(Schema.String, "The file and line of the property, as `FILE:LINE`."),
+  decidedBy: optional(Schema.String, "The controller or the scheduler whose decision is the decisive step."),
+  decidedAt: optional(Schema.String, "The place of that decision, as `FUNCTION (FILE:LINE)`."),
   code: optional(Schema.String, "The stable name of this way of violating the property, if it has one."),
   place: optional(Schema.String, "The line of the tested program that has panicked, or that made the faulted write."),
   ofOtherCauses: optional(Count, "How many of these runs have other explanations, for which there was no further row."),

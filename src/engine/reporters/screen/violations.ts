@@ -1,4 +1,5 @@
 /** The section of each violation: its property, its story, and the command that replays it. */
+import { describeOther, describeOthers, groupFailures } from "../../harness/results/failure-groups.ts";
 import type { CampaignResult, SuiteResult, ViolationRow } from "../../harness/results/result.ts";
 import { sentencesOf } from "../../harness/results/violation-rows.ts";
 import { describeViolatedBounds } from "../../harness/verdict/verification.ts";
@@ -16,32 +17,39 @@ const VIOLATIONS_MAX = 20;
 const STORIES_MAX = 3;
 const SENTENCES_MAX = 4;
 const SENTENCE_LENGTH_MAX = 400;
-/** The paragraphs of a violation that comes too late for a story. */
-const LATE_MAX = { paragraphs: 2, length: 180 };
+/** The paragraphs and the further violations of a failure that comes too late for a story. */
+const LATE_MAX = { paragraphs: 2, length: 180, others: 2 };
+const OTHER_LENGTH_MAX = 320;
 const STORY_LINES_MAX = 36;
 const STORY_WIDTH_MAX = 120;
 
 interface Found {
   readonly violation: ViolationRow;
+  /** The further violations by the same component. */
+  readonly others: readonly ViolationRow[];
   readonly suite: SuiteResult;
   readonly isPreexisting: boolean;
 }
 
-/** Returns the violations of all suites, the new ones first. */
-function violationsOf({ suites }: CampaignResult): readonly Found[] {
+/** Returns the violations of all suites, the new ones first. A verbose report shows each of them in full. */
+function violationsOf({ suites }: CampaignResult, { verbose }: Layout): readonly Found[] {
+  const foundIn = (suite: SuiteResult, rows: readonly ViolationRow[], isPreexisting: boolean) =>
+    (verbose ? rows.map((first) => ({ first, others: [] })) : groupFailures(rows)).map(
+      ({ first, others }): Found => ({ violation: first, others, suite, isPreexisting }),
+    );
   return [
-    ...suites.flatMap((suite) => suite.violations.map((violation) => ({ violation, suite, isPreexisting: false }))),
-    ...suites.flatMap((suite) =>
-      (suite.preexisting ?? []).map((violation) => ({ violation, suite, isPreexisting: true })),
-    ),
+    ...suites.flatMap((suite) => foundIn(suite, suite.violations, false)),
+    ...suites.flatMap((suite) => foundIn(suite, suite.preexisting ?? [], true)),
   ];
 }
 
 /** Returns the step that replays the first new violation, or null if there is none or it has no command. */
 export function replayStep(result: CampaignResult, layout: Layout): NextStep | null {
-  const fresh = violationsOf(result).filter(({ isPreexisting }) => !isPreexisting);
+  const fresh = violationsOf(result, layout).filter(({ isPreexisting }) => !isPreexisting);
   const command = fresh[0] && replayOf(fresh[0].violation, layout);
-  return command ? { label: fresh.length === 1 ? "Replay" : "Replay the first", command } : null;
+  return command
+    ? { label: fresh.length === 1 && fresh[0]!.others.length === 0 ? "Replay" : "Replay the first", command }
+    : null;
 }
 
 function replayOf(violation: ViolationRow, { options }: Layout): string | null {
@@ -54,7 +62,7 @@ function replayOf(violation: ViolationRow, { options }: Layout): string | null {
  * @param hasNextStep whether the report ends with {@link replayStep}, which a single violation then does not repeat
  */
 export function violationSections(result: CampaignResult, layout: Layout, hasNextStep: boolean): string[] {
-  const all = violationsOf(result);
+  const all = violationsOf(result, layout);
   const isOnly = hasNextStep && all.filter(({ isPreexisting }) => !isPreexisting).length === 1;
   return layout.list(all, VIOLATIONS_MAX, "violation", (found, i) => {
     const hasStory = layout.verbose || (i < STORIES_MAX && !found.isPreexisting);
@@ -65,9 +73,26 @@ export function violationSections(result: CampaignResult, layout: Layout, hasNex
       ...(layout.verbose || i < STORIES_MAX ? texts : abridged).map((text) => layout.paragraph(text, "    ")),
       ...(hasStory ? storyLines(found.violation, layout) : []),
       ...fileLines(found.violation, layout, !isOnly || i > 0),
+      ...otherLines(found, i < STORIES_MAX ? VIOLATIONS_MAX : LATE_MAX.others, layout),
     ];
     return [lines.join("\n")];
   });
+}
+
+/** Lists the further violations of a group. The first with a new property or line of code also gets its command. */
+function otherLines({ violation: first, others, suite }: Found, most: number, layout: Layout): string[] {
+  const keyOf = ({ property, decidedAt }: ViolationRow) => `${property} ${decidedAt}`;
+  const isNew = (row: ViolationRow) => [first, ...others].find((one) => keyOf(one) === keyOf(row)) === row;
+  const ordered = others.toSorted((a, b) => Number(isNew(b)) - Number(isNew(a)));
+  const lines = layout.list(ordered, most, "violation", (row) => {
+    const text = truncate(describeOther(row, propertyNameIn(suite, row.property)), OTHER_LENGTH_MAX);
+    const command = isNew(row) ? replayOf(row, layout) : null;
+    return [
+      `    - ${layout.paragraph(text, "      ").trimStart()}`,
+      ...(command === null ? [] : [stepLine({ label: "Replay", command }, "      ")]),
+    ];
+  });
+  return others.length === 0 ? [] : ["", layout.paragraph(describeOthers({ first, others }), "    "), ...lines];
 }
 
 /** Returns the section that says how a job can go on despite violations that the user has not caused. */

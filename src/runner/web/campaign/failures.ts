@@ -1,3 +1,9 @@
+import {
+  describeOther,
+  describeOthers,
+  type FailureGroup,
+  groupFailures,
+} from "../../../engine/harness/results/failure-groups.ts";
 import type { CampaignResult } from "../../../engine/harness/results/result.ts";
 import { sentencesOf } from "../../../engine/harness/results/violation-rows.ts";
 import { isSameViolation } from "../../../engine/harness/run/cause.ts";
@@ -7,6 +13,7 @@ import { propertyNameIn } from "../../../engine/narration/property-names.ts";
 import { citedSourceOf } from "../../../engine/narration/sources.ts";
 import { findSuite } from "../../../engine/reporters/coverage/gaps.ts";
 import { describeShrinking, describeViolated, groupUndecided, REMEDY_LABEL } from "../../../engine/reporters/format.ts";
+import { groupBy } from "../../../engine/simulator/collections.ts";
 import { type Content, html, type Markup } from "./html.ts";
 import { renderBadge, renderChange, renderCommand, renderFolded, type Section } from "./widgets.ts";
 
@@ -33,13 +40,15 @@ export function failuresSection(
   const current = [...result.violations, ...preexisting];
   const gone = earlier.filter((failure) => !isAmong(failure, current));
   if (current.length + gone.length === 0) return null;
-  const cards = result.violations
-    .map((failure) => ({ failure, isOngoing: isAmong(failure, earlier) }))
+  // A new failure is never listed below an ongoing one.
+  const cards = [...groupBy(result.violations, (failure) => `${failure.suite} ${isAmong(failure, earlier)}`).values()]
+    .flatMap((failures) => groupFailures(failures))
+    .map((group) => ({ group, failure: group.first, isOngoing: isAmong(group.first, earlier) }))
     .sort((a, b) => Number(a.isOngoing) - Number(b.isOngoing))
-    .map(({ failure, isOngoing }, i) => {
+    .map(({ group, failure, isOngoing }, i) => {
       const change = baseline !== undefined && renderChange(isOngoing ? "ongoing" : "new");
       return html`<article class="card failure"><h3>${nameOf(failure, result)}${change}</h3>
-${renderExplanation(failure, result)}${renderStory(failure, i < 3)}${renderCommand(failure.replay)}${renderLinks(failure, linkTo)}</article>`;
+${renderExplanation(failure, result)}${renderStory(failure, i < 3)}${renderCommand(failure.replay)}${renderLinks(failure, linkTo)}${renderOthers(group, result, linkTo)}</article>`;
     });
   const oldCards = preexisting.map(
     (
@@ -53,6 +62,14 @@ ${renderExplanation(failure, result)}${renderStory(failure, false)}${renderComma
     title: "Failures",
     body: [cards, oldCards, gone.map((failure) => renderEarlierFailure(failure, result))],
   };
+}
+
+function renderOthers(group: FailureGroup<Failure>, result: CampaignResult, linkTo: (path: string) => string): Content {
+  const items = group.others.map(
+    (failure) => html`<details><summary>${describeOther(failure, nameOf(failure, result))}</summary>
+${renderExplanation(failure, result)}${renderStory(failure, true)}${renderCommand(failure.replay)}${renderLinks(failure, linkTo)}</details>`,
+  );
+  return items.length > 0 && html`<p>${describeOthers(group)}</p>${items}`;
 }
 
 function renderExplanation(failure: Failure, result: CampaignResult): Markup {
