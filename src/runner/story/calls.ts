@@ -18,6 +18,9 @@ const RETURNS_MAX = 20;
 /** The maximum number of fields in a result that is shown. */
 const FIELDS_MAX = 8;
 
+/** The name of a function of the source. `--coverage` adds functions that begin with `$seatrial`. */
+const NAME = /^(?!\$seatrial)[#\p{L}_$]/u;
+
 /** A function of a model or of the user. */
 export interface Callee {
   readonly name: string;
@@ -106,7 +109,7 @@ export class CallRecorder {
       const file = fileOf(url);
       if (file === null) return [];
       return functions
-        .filter(({ functionName, ranges }) => ranges[0]!.count > 0 && /^[#\p{L}_$]/u.test(functionName))
+        .filter(({ functionName, ranges }) => ranges[0]!.count > 0 && NAME.test(functionName))
         .map(({ functionName, ranges }) => {
           const { startOffset, endOffset } = ranges[0]!;
           return { name: functionName, file, scriptId, offset: startOffset, length: endOffset - startOffset };
