@@ -13,6 +13,7 @@ import { propertyNameIn, withPropertyNames } from "../narration/property-names.t
 import { joinNames, printable, truncate } from "../narration/text.ts";
 import { describeChange, describeStep, differenceLines, summarizeChange } from "./change.ts";
 import { describeClients, sampleOf } from "./clients.ts";
+import { searchTableOf } from "./figures.ts";
 import {
   abridge,
   describeShrinking,
@@ -100,6 +101,7 @@ export function renderMarkdown(given: CampaignResult, { coverage }: MarkdownOpti
   for (const suite of result.suites) add(RANK.failure, undecidedPart(suite));
   for (const fault of result.faults.slice(0, EXAMPLES_MAX)) add(RANK.failure, errorPart(fault, result));
   add(RANK.detail, coverage === undefined ? [] : [coverage.trim()]);
+  add(RANK.detail, searchesPart(result));
   for (const suite of result.suites) add(RANK.detail, unreachedPart(suite));
   add(RANK.detail, findingsPart(result));
   add(RANK.detail, remarksPart(result));
@@ -158,6 +160,13 @@ function suiteTable({ suites }: CampaignResult): string[] {
     return `| ${[text(suite.suite), MARKS[suite.verdict], size, text(summarizeProperties(suite))].join(" | ")} |`;
   });
   return [`| suite | verdict | ${isOfSearches ? "states" : "runs"} | properties |`, "|---|---|--:|---|", ...rows];
+}
+
+function searchesPart({ suites }: CampaignResult): string[] {
+  const [head, ...rows] = searchTableOf(suites) ?? [];
+  if (head === undefined) return [];
+  const lineOf = (cells: readonly string[]) => `| ${cells.map((cell) => text(cell)).join(" | ")} |`;
+  return detailsBlock("Searches", [lineOf(head), `|---|${"--:|".repeat(head.length - 1)}`, ...rows.map(lineOf)]);
 }
 
 function clientsPart(suite: SuiteResult): string[] {

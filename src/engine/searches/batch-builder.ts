@@ -14,6 +14,7 @@ import { tallyOf } from "../harness/campaign/change-effect.ts";
 import { lacksMainSearch } from "../harness/campaign/search-rows.ts";
 import { addCounts } from "../simulator/collections.ts";
 import { hashTexts } from "../simulator/hash.ts";
+import { FigureCounter } from "./figure-counter.ts";
 import type { ChosenSearch } from "./strategies.ts";
 import type { AttemptOutcome } from "./strategy.ts";
 
@@ -36,8 +37,13 @@ export class BatchBuilder {
   #jobHashes: string[] = [];
   /** The situations and remarks of the current run. Each counts once for a run and all its attempts together. */
   readonly #counted = new Set<string>();
+  /** The figures of each search that has made an attempt, by its name. */
+  readonly #figures = new Map<string, FigureCounter>();
+  readonly #rules: readonly string[];
 
-  constructor(searches: readonly ChosenSearch[]) {
+  /** @param rules the rules that the suite lists */
+  constructor(searches: readonly ChosenSearch[], rules: readonly string[]) {
+    this.#rules = rules;
     addNotes(this.#sums, { bySearch: searches.map(({ row }) => row) });
   }
 
@@ -54,11 +60,14 @@ export class BatchBuilder {
     this.#hashes.push({ run: this.#run, hash: hashTexts(this.#jobHashes) });
   }
 
-  addAttempt({ strategy, row }: ChosenSearch, { result, notes, details }: AttemptOutcome, place: NumberedRun): void {
+  addAttempt(search: ChosenSearch, { result, notes, details }: AttemptOutcome, place: NumberedRun): void {
+    const { strategy, row } = search;
+    if (!this.#figures.has(row.name)) this.#figures.set(row.name, new FigureCounter(search, this.#rules));
+    this.#figures.get(row.name)!.add(result);
     const sums = this.#sums;
-    const figures = { ...result };
+    const figures = { ...result, ...(strategy.isAuxiliary && !row.isMain && { reached: [], coverage: {} }) };
     if (result.remarks !== undefined) delete figures.remarks;
-    figures.reached = result.reached.filter((id) => this.#isFirst(id));
+    figures.reached = figures.reached.filter((id) => this.#isFirst(id));
     if (row.isMain) {
       addRun(sums, figures, this.#run);
       this.#hashes.push({ run: this.#run, hash: result.hash });
@@ -94,6 +103,7 @@ export class BatchBuilder {
 
   finish(): BatchResult {
     const { violations, known, unknown, faults } = this;
+    for (const [name, counter] of this.#figures) addNotes(this.#sums, { searchFigures: { [name]: counter.figures() } });
     return joinBatches([
       { hashes: this.#hashes, sums: this.#sums, violations, known, unknown, faults },
       ...this.#details,

@@ -41,6 +41,7 @@ export const directedComponentRuns: Strategy = {
   name: DIRECTED_SEARCHES.components,
   noun: "directed component run",
   isPartial: true,
+  isAuxiliary: true,
   roleIn: (suite, plan) =>
     plan.searches === undefined && componentRuns.roleIn(suite, plan) === "side" ? "side" : null,
   *attempts(job) {
@@ -77,6 +78,7 @@ export const directedRuns: Strategy = {
   name: DIRECTED_SEARCHES.variations,
   noun: "directed run",
   isPartial: true,
+  isAuxiliary: true,
   roleIn: (_suite, plan) => (plan.searches === undefined ? "side" : null),
   *attempts(job) {
     const { suite, plan, run, mainResult } = job;
@@ -112,12 +114,12 @@ function variationOf(suite: AnySuite, { scenario, step }: RunEffect, number: num
   return { ...scenario, faults, workload, phases };
 }
 
-/** The attempt counts for no coverage and no situation, so that a pass needs the same evidence as without a base. */
+/** The attempt counts for no code coverage, so that a pass needs the same evidence as without a base. */
 function directedAttempt(job: Job, scenario: Scenario, onEffect?: (effect: RunEffect) => void): Attempt {
   const make = () => {
     const result = job.generate(() => job.execute(scenario));
     onEffect?.(result.effect!);
-    return { result: { ...result, reached: [], coverage: {} } };
+    return { result };
   };
   return { scenario, make };
 }

@@ -8,6 +8,7 @@ const load = () => import("./exhaustive-search.ts");
 export const exhaustive: Strategy = {
   name: "exhaustive",
   noun: "exploration",
+  lacks: ["virtualUs", "faults"],
   isAsync: true,
   load,
   roleIn: (_suite, { verification }) =>

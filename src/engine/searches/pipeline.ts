@@ -92,7 +92,7 @@ export class Pipeline {
     this.#plan = plan;
     this.#searches = searches.filter(({ row }) => row.omitted === undefined);
     this.#options = options;
-    this.#batch = new BatchBuilder(searches);
+    this.#batch = new BatchBuilder(searches, suite.rules);
   }
 
   *make(runs: readonly number[]): Steps<BatchResult> {

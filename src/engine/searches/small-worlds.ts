@@ -8,6 +8,9 @@ export const smallWorlds: Strategy = {
   name: "small-worlds",
   noun: "small world",
   isPartial: true,
+  // A world simplifies the environment of its component, so a rule that it takes may be one that no run can take.
+  isAuxiliary: true,
+  lacks: ["virtualUs", "faults", "situations"],
   isAsync: true,
   roleIn: (suite, plan) =>
     plan.verification?.worlds === undefined ? sideRoleOf(suite.smallWorlds?.of, suite, plan) : "main",

@@ -21,8 +21,15 @@ export interface Strategy {
   attempts(job: Job): Iterable<Attempt>;
   /** Returns the ids of the properties that its attempts check. By default, they check all. */
   propertiesIn?(suite: AnySuite, plan: CampaignPlan): readonly string[];
-  /** Set if an attempt runs only a part of the system. Its faults, virtual time and remarks are then not counted. */
+  /**
+   * Set if an attempt runs only a part of the system, or is directed at a change. Its faults then meet no obligation, and
+   * its remarks are dropped. Reports still count its faults and its virtual time.
+   */
   readonly isPartial?: true;
+  /** Set if the situations and rules of a side search meet no obligation and no threshold. Reports list them apart. */
+  readonly isAuxiliary?: true;
+  /** The figures that its attempts cannot supply. Reports label them, instead of showing zero. */
+  readonly lacks?: readonly ("virtualUs" | "faults" | "situations")[];
   /** Set if attempts continue from earlier ones, so that a job would repeat its first violation many times. */
   readonly isIncremental?: true;
   /** Set if a side search has cheap, synchronous and independent attempts. `mutate` selects them one by one. */

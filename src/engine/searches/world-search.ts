@@ -56,9 +56,7 @@ export async function exploreWorld(task: WorldTask): Promise<AttemptOutcome> {
       bounds: world.bounds,
       of: suite.smallWorlds!.worlds.length,
     };
-    // In a campaign, the coverage of rules describes the runs and their faults.
-    const coverage = plan.verification === undefined ? {} : coverageOf(explored);
-    const result = { ...resultOfExploration([run, states, transitions]), coverage };
+    const result = { ...resultOfExploration([run, states, transitions]), coverage: coverageOf(explored) };
     const details = { known, worlds: [{ ...names, run, end, states, transitions, known: counts }] };
     if (failure === null) return { result, details };
     const { scenario, ...confirmed } = failure;

@@ -2,6 +2,7 @@
 
 import { joinCounts } from "../../engine/checkers/obligations.ts";
 import { type CampaignPlan, RUNS_UNBOUNDED } from "../../engine/harness/campaign/campaign.ts";
+import { addSearchFigures, type FiguresBySearch } from "../../engine/harness/campaign/search-figures.ts";
 import { isFinal } from "../../engine/harness/campaign/search-plan.ts";
 import type { SuiteResult } from "../../engine/harness/results/result.ts";
 import { searchFieldsOf, searchRowsOf } from "../../engine/harness/results/search-results.ts";
@@ -38,6 +39,10 @@ export async function searchAndSample(context: RunContext, suite: AnySuite, plan
   };
 }
 
+function asPartial(searchFigures: FiguresBySearch = {}): FiguresBySearch {
+  return Object.fromEntries(Object.entries(searchFigures).map(([name, one]) => [name, { ...one, isPartial: true }]));
+}
+
 /** Situations, faults and coverage stay those of the searches, because they show what was verified. */
 function withSamples(searched: SuiteResult, { result: sampled, faults }: SuiteOutcome): SuiteResult {
   const rows = searchRowsOf(sampled).map(({ isMain: _isMain, ...row }) => row);
@@ -54,6 +59,7 @@ function withSamples(searched: SuiteResult, { result: sampled, faults }: SuiteOu
     ...searched,
     ...(obligations !== undefined && { obligations }),
     ...searchFieldsOf([...searchRowsOf(searched), ...rows]),
+    searchFigures: addSearchFigures(searched.searchFigures, asPartial(sampled.searchFigures)),
     ...(sampled.interrupted && { interrupted: true }),
     events,
     wallSeconds,

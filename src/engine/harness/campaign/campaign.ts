@@ -12,6 +12,7 @@ import { decode } from "../suite/schema.ts";
 import type { AnySuite, Profile } from "../suite/suite.ts";
 import { addChangeTallies, type ChangePlan, type ChangeTally } from "./change-effect.ts";
 import { RunHashes } from "./run-hashes.ts";
+import { addSearchFigures, type FiguresBySearch } from "./search-figures.ts";
 import type { SearchPlan } from "./search-plan.ts";
 import { type AttemptAddress, addSearchRows, type SearchRow } from "./search-rows.ts";
 
@@ -117,6 +118,8 @@ export interface RunTotals {
   workloads?: Record<string, number> | undefined;
   /** The totals of each search. The other totals count the attempts of side searches as parts of their runs. */
   bySearch?: readonly SearchRow[] | undefined;
+  /** The figures of each search that has made an attempt. */
+  searchFigures?: FiguresBySearch | undefined;
   /** With a base revision: the effect of the change on the runs. */
   changeTally?: ChangeTally | undefined;
 }
@@ -433,11 +436,20 @@ export function addNotes(
   to: RunTotals,
   from: Pick<
     RunTotals,
-    "clients" | "remarks" | "remarkKinds" | "obligations" | "faultPoints" | "workloads" | "bySearch" | "changeTally"
+    | "clients"
+    | "remarks"
+    | "remarkKinds"
+    | "obligations"
+    | "faultPoints"
+    | "workloads"
+    | "bySearch"
+    | "searchFigures"
+    | "changeTally"
   >,
 ): void {
   if (from.changeTally !== undefined) to.changeTally = addChangeTallies(to.changeTally, from.changeTally);
   if (from.bySearch !== undefined) to.bySearch = addSearchRows(to.bySearch ?? [], from.bySearch);
+  if (from.searchFigures !== undefined) to.searchFigures = addSearchFigures(to.searchFigures, from.searchFigures);
   if (from.clients !== undefined) to.clients = addTallies(to.clients, from.clients);
   if (from.remarkKinds !== undefined) to.remarkKinds = Object.assign(to.remarkKinds ?? {}, from.remarkKinds);
   for (const table of ["remarks", "obligations", "faultPoints", "workloads"] as const) {

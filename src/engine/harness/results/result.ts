@@ -2,6 +2,7 @@ import * as Schema from "effect/Schema";
 import { RemarkKindsSchema, StoredRemarkSchema } from "../../checkers/remarks.ts";
 import { BoundsSchema, SearchSchema, WorldSearchSchema } from "../../explorer/types.ts";
 import { described, optional, withDefault } from "../../simulator/schema.ts";
+import { SearchFiguresSchema } from "../campaign/search-figures.ts";
 import { AttemptAddressSchema, SearchRowSchema } from "../campaign/search-rows.ts";
 import { FindingEvidence } from "../edits/known-findings.ts";
 import { ClientTallySchema } from "../suite/client-tally.ts";
@@ -139,6 +140,10 @@ const EFFORT_FIELDS = {
     "How many scenarios ran beside the generated runs: earlier failures, named scenarios and those of a search corpus.",
   ),
   searches: Searches,
+  searchFigures: optional(
+    Schema.Record(Schema.String, SearchFiguresSchema),
+    "The figures of each search that has made an attempt, by its name. Those of saved scenarios have the name `corpus`.",
+  ),
   walks: optional(Count, "How many walks were made beside the runs. Events, faults and coverage include them."),
   componentRuns: optional(Count, "How many runs of single components were made. Events and coverage include them."),
   events: Count,
@@ -152,7 +157,10 @@ const EFFORT_FIELDS = {
 const COVERAGE_FIELDS = {
   reached: described(CountsByName, "How many runs reached each `sometimes` property. 0 is a gap in the campaign."),
   firstReached: optional(CountsByName, "The first generated run that reached each `sometimes` property."),
-  faults: described(CountsByName, "How many faults were injected, by kind."),
+  faults: described(
+    CountsByName,
+    "How many faults were injected, by kind. `searchFigures` has those of partial searches.",
+  ),
   coverage: described(
     Schema.Struct({
       columns: Texts,

@@ -29,6 +29,15 @@ export function searchRowsOf(result: Pick<SuiteResult, "searches" | Field>): rea
   );
 }
 
+/** The partial searches of the releases whose results have no figures of searches. */
+const EARLIER_PARTIAL = [RELEASED.componentRuns.name, "small-worlds", ...Object.values(DIRECTED_SEARCHES)];
+
+/** Whether the fields `virtualSeconds` and `faults` of a result leave out the search with this name. */
+export function isOutsideTotals({ searchFigures }: Pick<SuiteResult, "searchFigures">, name: string): boolean {
+  const figures = searchFigures?.[name];
+  return figures === undefined ? EARLIER_PARTIAL.includes(name) : figures.isPartial === true;
+}
+
 /** Adds up the searches that have made attempts beside the numbered runs. */
 export function sideSearchesOf(results: readonly Pick<SuiteResult, "searches" | Field>[]): readonly SearchRow[] {
   return addSearchRows(

@@ -3,12 +3,14 @@ import { sentenceOf, storedFormOf } from "../../checkers/remarks.ts";
 import { sortedByKey } from "../../simulator/collections.ts";
 import { FAULT_KINDS } from "../../simulator/faults.ts";
 import {
+  addNotes,
   addTotals,
   type BatchCollector,
   type CampaignPlan,
   emptyTotals,
   type RunTotals,
 } from "../campaign/campaign.ts";
+import { CORPUS, type SearchFigures } from "../campaign/search-figures.ts";
 import { plannedBounds, type SearchPlan } from "../campaign/search-plan.ts";
 import { realOf } from "../edits/variant.ts";
 import { withoutIdleSample } from "../suite/client-tally.ts";
@@ -57,6 +59,7 @@ export function suiteResultOf(
   sums.obligations = joinCounts([declaredIn(suite), unmetCounts("part/included", leftOut), obligations]);
   addTotals(sums, corpus);
   addTotals(sums, tally.sums);
+  if (corpus.runs > 0) addNotes(sums, { searchFigures: { [CORPUS]: figuresOfCorpus(corpus, suite) } });
   const { events, virtualUs, reached, struck: faultCounts, coverage, excused, excuses, firstReached, firstRuns } = sums;
   // A suite may inject its own kinds of fault, in addition to those of the simulator.
   const kinds = [...new Set([...FAULT_KINDS, ...Object.keys(faultCounts).toSorted()])];
@@ -111,6 +114,15 @@ export function suiteResultOf(
   };
 }
 
+function figuresOfCorpus({ virtualUs, struck, reached, coverage }: RunTotals, { rules }: AnySuite): SearchFigures {
+  return {
+    virtualUs,
+    faults: struck,
+    situations: Object.keys(reached),
+    rules: rules.filter((rule) => rule in coverage),
+  };
+}
+
 function rowOfProperty(property: AnySuite["properties"][number], suite: AnySuite): SuiteResult["properties"][number] {
   const { id, summary, isImplicit, kind, source, required, blindSpot } = property;
   // Reports list the properties that have a name. Those of the built-in models all have a summary, and are only counted.
@@ -162,12 +174,14 @@ export function notesOf({
   faultPoints,
   workloads,
   bySearch,
+  searchFigures,
 }: RunTotals): Pick<
   SuiteResult,
-  "clients" | "remarks" | "remarkKinds" | "faultPoints" | "workloads" | "searches" | "obligations"
+  "clients" | "remarks" | "remarkKinds" | "faultPoints" | "workloads" | "searches" | "searchFigures" | "obligations"
 > {
   return {
     ...searchFieldsOf(bySearch),
+    ...(searchFigures !== undefined && { searchFigures }),
     ...(clients !== undefined && { clients: withoutIdleSample(clients) }),
     ...(remarks !== undefined && { remarks: sortedByKey(remarks) }),
     ...(remarkKinds !== undefined && { remarkKinds: sortedByKey(remarkKinds) }),

@@ -86,7 +86,7 @@ function* countFaults(suite: SuiteResult): Iterable<ObligationCounts> {
   for (const id of ["fault/possible", "fault/explorable", "fault/injected"] as const)
     for (const kind of Object.keys(countsBySubject(declared, id))) yield countOf(id, kind, faults[kind]);
   if ("fault/stay-down" in declared) yield countOf("fault/stay-down", "", faults[STAY_DOWN]);
-  // Exhaustive searches and component runs do not count their faults.
+  // Exhaustive searches do not count their faults, and those of component runs meet no obligation.
   if (verification === undefined && !lacksMainSearch(searches))
     yield countOf(
       "fault/any",

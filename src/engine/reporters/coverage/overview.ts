@@ -2,6 +2,7 @@ import type { CampaignResult } from "../../harness/results/result.ts";
 import { pluralize } from "../../narration/numbers.ts";
 import { propertyNameIn } from "../../narration/property-names.ts";
 import { joinNames, truncate } from "../../narration/text.ts";
+import { searchesReaching } from "../figures.ts";
 import { type CoverageGap, describeChanges, findSuite, gapsOf, isRequired } from "./gaps.ts";
 import { hitsOf, type Measure, missedOf } from "./share.ts";
 import { campaignTotals, componentTotals, suiteTotals, type Totals, unusedFiles, unusedNames } from "./totals.ts";
@@ -64,7 +65,11 @@ function describeUnmeasured({ suites }: CampaignResult): string | null {
 }
 
 function listsOf(result: CampaignResult, gaps: readonly CoverageGap[]): readonly NameList[] {
-  const missed = gaps.filter(({ kind, change }) => kind === "situation" && change !== "resolved");
+  const open = gaps.filter(({ kind, change }) => kind !== "property" && change !== "resolved");
+  const searchesOf = ({ suite, kind, name }: CoverageGap) =>
+    searchesReaching(findSuite(result, suite)!, kind === "rule" ? "rules" : "situations", name);
+  const auxiliary = open.filter((gap) => searchesOf(gap).length > 0);
+  const missed = open.filter((gap) => gap.kind === "situation" && !auxiliary.includes(gap));
   const unfailing = gaps.filter(({ kind, change }) => kind === "property" && change !== "resolved");
   const required = missed.filter(({ suite, name }) => isRequired(findSuite(result, suite)!, name));
   const namesOf = (some: readonly CoverageGap[]): readonly string[] => [
@@ -74,6 +79,10 @@ function listsOf(result: CampaignResult, gaps: readonly CoverageGap[]): readonly
     { label: "Properties that never failed", names: namesOf(unfailing) },
     { label: "Required situations never reached", names: namesOf(required) },
     { label: "Situations never reached", names: namesOf(missed.filter((gap) => !required.includes(gap))) },
+    {
+      label: `Reached only by ${joinNames([...new Set(auxiliary.flatMap(searchesOf))])}, which thresholds do not count`,
+      names: namesOf(auxiliary),
+    },
     { label: "New gaps", names: namesOf(gaps.filter(({ change }) => change === "new")) },
     ...listOmissions(result),
   ];

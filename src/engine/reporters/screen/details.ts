@@ -6,23 +6,29 @@ import { statesOf } from "../../harness/verdict/verification.ts";
 import { formatCount, pluralize } from "../../narration/numbers.ts";
 import { joinNames } from "../../narration/text.ts";
 import { compareText } from "../../simulator/collections.ts";
-import { describeSideSearches, formatSeconds, shortNumber } from "../format.ts";
+import { injectedFaultsOf, searchTableOf, simulatedTimeOf } from "../figures.ts";
+import { describeSideSearches, formatSeconds, formatTable, shortNumber } from "../format.ts";
 import { missedSituationsOf, situationsOf } from "../situations.ts";
 import type { Layout } from "./layout.ts";
 
 /** Returns paragraphs about the work that a suite's searches have done, and what they have checked and injected. */
 export function detailLines(suite: SuiteResult, layout: Layout): string[] {
   if (suite.verification !== undefined) return [layout.paragraph(describeSearches(suite))];
-  const faults = byCount(suite.faults).map(([kind, count]) => `${kind} ${formatCount(count)}`);
+  const faults = byCount(injectedFaultsOf([suite])).map(([kind, count]) => `${kind} ${formatCount(count)}`);
   // A corpus file targets one situation, and need not reach the others.
   const missed = suite.runs > 0 ? missedSituationsOf(suite) : [];
-  return [
-    describeWork(suite),
+  const table = searchTableOf([suite]);
+  const paragraphs = [
     describeChecks(suite),
     ...(faults.length > 0 ? [`Faults: ${faults.join(", ")}.`] : []),
     ...(suite.excused > 0 ? [describeExemptions(suite)] : []),
     ...(missed.length > 0 ? [`Situations that no run reached: ${joinNames(missed, missed.length)}.`] : []),
-  ].map((text) => layout.paragraph(text));
+  ];
+  return [
+    layout.paragraph(describeWork(suite)),
+    ...(table === null ? [] : [formatTable(table).replaceAll(/^/gm, "    ")]),
+    ...paragraphs.map((text) => layout.paragraph(text)),
+  ];
 }
 
 function describeSearches(suite: SuiteResult): string {
@@ -31,16 +37,16 @@ function describeSearches(suite: SuiteResult): string {
 }
 
 function describeWork(suite: SuiteResult): string {
-  const { runs, corpus, wallSeconds, virtualSeconds, events, eventsPerSecond } = suite;
+  const { runs, corpus, wallSeconds, events, eventsPerSecond } = suite;
   const made = [
-    ...(runs > 0 || corpus === 0
-      ? [pluralize(runs, lacksMainSearch(suite.searches) ? "run number" : "generated run")]
-      : []),
+    ...(runs > 0 && !lacksMainSearch(suite.searches) ? [pluralize(runs, "generated run")] : []),
     ...describeSideSearches([suite]),
     ...(corpus > 0 ? [pluralize(corpus, "corpus file")] : []),
   ];
   const speed = `${pluralize(events, "event")}, ${shortNumber(eventsPerSecond)} a second`;
-  return `${joinNames(made)} in ${formatSeconds(wallSeconds)}: ${formatSeconds(virtualSeconds)} of virtual time (${speed}).`;
+  const { text, limit, isKnown } = simulatedTimeOf([suite]);
+  const time = isKnown ? `${text} of virtual time${limit}` : `virtual time ${text}`;
+  return `${made.length === 0 ? "0 runs" : joinNames(made)} in ${formatSeconds(wallSeconds)}: ${time} (${speed}).`;
 }
 
 function describeChecks(suite: SuiteResult): string {

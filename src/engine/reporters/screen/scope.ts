@@ -18,6 +18,7 @@ import {
   unexecutedFunctions,
 } from "../change.ts";
 import { describeClients } from "../clients.ts";
+import { injectedFaultsOf } from "../figures.ts";
 import { describeFinding } from "../known-findings.ts";
 import { type Layout, stepLine } from "./layout.ts";
 
@@ -80,7 +81,7 @@ export function headingOf(result: CampaignResult, suites: readonly SuiteResult[]
 /** Names the kinds of fault that were injected. A suite's own kinds keep their names. */
 export function faultLines(suites: readonly SuiteResult[], layout: Layout): string[] {
   // An exhaustive search does not count its faults.
-  const kinds = suites.flatMap(({ faults, verification }) => (verification ? [] : Object.keys(faults)));
+  const kinds = Object.keys(injectedFaultsOf(suites.filter(({ verification }) => verification === undefined)));
   const known = Object.entries(FAULTS).flatMap(([kind, words]) => (kinds.includes(kind) ? words : []));
   const names = [...new Set([...known, ...kinds.filter((kind) => !Object.hasOwn(FAULTS, kind))])];
   return names.length === 0 ? [] : [layout.paint.faint(layout.paragraph(`Injected: ${joinNames(names, 8)}.`))];

@@ -1,6 +1,7 @@
 import type { CampaignResult } from "../../../engine/harness/results/result.ts";
 import { formatCount, pluralize } from "../../../engine/narration/numbers.ts";
 import { describeClients, sampleOf } from "../../../engine/reporters/clients.ts";
+import { faultCountOf, injectedFaultsOf } from "../../../engine/reporters/figures.ts";
 import { FaultSchema } from "../../../engine/simulator/fault-kinds.ts";
 import { html } from "./html.ts";
 import type { Section } from "./widgets.ts";
@@ -18,13 +19,13 @@ export function describeFault(kind: string): string {
 }
 
 export function faultsSection({ suites }: CampaignResult): Section {
-  const totalOf = (kind: string): number => suites.reduce((sum, { faults }) => sum + (faults[kind] ?? 0), 0);
-  const kinds = [...new Set(suites.flatMap(({ faults }) => Object.keys(faults)))].sort(
-    (a, b) => totalOf(b) - totalOf(a),
-  );
+  const totals = injectedFaultsOf(suites);
+  const kinds = Object.keys(totals).sort((a, b) => totals[b]! - totals[a]!);
+  const bySuite = suites.map((suite) => injectedFaultsOf([suite]));
+  const none = faultCountOf(suites).isKnown ? "No fault was injected." : "These searches do not count their faults.";
   const rows = kinds.map(
     (kind) =>
-      html`<tr><th scope="row">${kind}</th>${suites.map(({ faults }) => html`<td class="number">${faults[kind] ? formatCount(faults[kind]) : html`<span class="faint">–</span>`}</td>`)}<td class="wide prose">${describeFault(kind)}</td></tr>`,
+      html`<tr><th scope="row">${kind}</th>${bySuite.map((faults) => html`<td class="number">${faults[kind] ? formatCount(faults[kind]) : html`<span class="faint">–</span>`}</td>`)}<td class="wide prose">${describeFault(kind)}</td></tr>`,
   );
   const head = html`<tr><th>Fault</th>${suites.map(({ suite }) => html`<th class="number">${suite}</th>`)}<th class="wide">Effect</th></tr>`;
   return {
@@ -33,7 +34,7 @@ export function faultsSection({ suites }: CampaignResult): Section {
     title: "Faults injected",
     body:
       kinds.length === 0
-        ? html`<p class="part">No fault was injected.</p>`
+        ? html`<p class="part">${none}</p>`
         : html`<div class="card scroll"><table class="list dense"><thead>${head}</thead><tbody>${rows}</tbody></table></div>`,
   };
 }

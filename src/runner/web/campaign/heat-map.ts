@@ -1,5 +1,6 @@
 import type { CampaignResult, SuiteResult } from "../../../engine/harness/results/result.ts";
 import { formatCount } from "../../../engine/narration/numbers.ts";
+import { joinNames } from "../../../engine/narration/text.ts";
 import { type BaselineChange, changeOf } from "../../../engine/reporters/coverage/gaps.ts";
 import {
   isRuleHit,
@@ -11,6 +12,7 @@ import {
 } from "../../../engine/reporters/coverage/rules.ts";
 import { fraction, missedOf } from "../../../engine/reporters/coverage/share.ts";
 import { ruleShare } from "../../../engine/reporters/coverage/totals.ts";
+import { injectedFaultsOf, searchesReaching } from "../../../engine/reporters/figures.ts";
 import { compareText, groupBy } from "../../../engine/simulator/collections.ts";
 import { describeFault } from "./faults.ts";
 import { type Content, html, Markup } from "./html.ts";
@@ -91,7 +93,8 @@ interface Column {
 /** Returns the columns of a component. Its cells are hatched where none of its suites has injected the fault. */
 function columnsOf({ columns, suites }: HeatMap, used: readonly number[], component: string): readonly Column[] {
   const own = suites.filter((suite) => ruleRowsOf(suite).some((row) => row.component === component));
-  const isInjected = (kind: string): boolean => kind === "none" || own.some(({ faults }) => (faults[kind] ?? 0) > 0);
+  const faults = injectedFaultsOf(own);
+  const isInjected = (kind: string): boolean => kind === "none" || (faults[kind] ?? 0) > 0;
   return used.map((index) => ({
     index,
     empty: suites.length === 1 || isInjected(columns[index]!) ? "<td>" : "<td class=off>",
@@ -123,7 +126,7 @@ function renderHeatMap(map: HeatMap, index: number): Markup {
 <thead><tr><th>Component</th><th>Rules taken</th>${heads}</tr></thead>
 ${groups.map(({ component, group }) => {
   const own = columnsOf(map, used, component);
-  return html`<tbody${isOpen && html` class="open"`}>${renderComponent(component, group, own, group.map(changeOfRow), isOpen)}${renderRules(group, own, changeOfRow)}</tbody>\n`;
+  return html`<tbody${isOpen && html` class="open"`}>${renderComponent(component, group, own, group.map(changeOfRow), isOpen)}${renderRules(group, own, changeOfRow, map.suites)}</tbody>\n`;
 })}</table></div>`;
 }
 
@@ -160,6 +163,7 @@ function renderRules(
   rows: readonly RuleRow[],
   columns: readonly Column[],
   changeOfRow: (row: RuleRow) => BaselineChange | null,
+  suites: readonly SuiteResult[],
 ): Content {
   const sorted = [...rows.filter((row) => !isRuleHit(row)), ...rows.filter(isRuleHit)];
   const rendered = sorted.slice(0, ROWS_MAX).map((row) => {
@@ -167,7 +171,7 @@ function renderRules(
     const label = name.startsWith(`${component}/`) ? name.slice(component.length + 1) : name;
     const cells = isRuleHit(row)
       ? renderHits(counts, columns)
-      : html`<td class="never" colspan="${Math.max(columns.length, 1)}">never taken`;
+      : html`<td class="never" colspan="${Math.max(columns.length, 1)}">${describeUntaken(suites, name)}`;
     return html`<tr data-name="${name}"><th colspan="2">${label}${renderChange(changeOfRow(row))}${cells}`;
   });
   const rest = sorted.length - ROWS_MAX;
@@ -175,6 +179,11 @@ function renderRules(
     rendered,
     rest > 0 && html`<tr data-name=""><th colspan="2">${formatCount(rest)} more are in the JSON result`,
   ];
+}
+
+function describeUntaken(suites: readonly SuiteResult[], rule: string): string {
+  const searches = new Set(suites.flatMap((suite) => searchesReaching(suite, "rules", rule)));
+  return searches.size === 0 ? "never taken" : `only in ${joinNames([...searches])}`;
 }
 
 /** Renders the hit counts of a row as table cells. A cell's colour depends on the number of digits in its count. */

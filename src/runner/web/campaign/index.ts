@@ -20,6 +20,7 @@ import {
   reasonsSection,
   renderHeader,
   renderRemarks,
+  searchesSection,
   suitesSection,
 } from "./overview.ts";
 import { findingsSection, propertiesSection } from "./properties.ts";
@@ -68,6 +69,7 @@ export function renderCampaignPage(
     growthSection(result, growths),
     ...(isOfUser ? [] : [code, properties]),
     answersSection(result),
+    searchesSection(result),
     isVerification(result) ? null : faultsSection(result),
     findingsSection(result),
     exemptionsSection(result),

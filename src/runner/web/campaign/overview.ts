@@ -10,7 +10,8 @@ import { describeChanges, gapsOf } from "../../../engine/reporters/coverage/gaps
 import type { CoverageGrowth } from "../../../engine/reporters/coverage/growth.ts";
 import { percent, type Share } from "../../../engine/reporters/coverage/share.ts";
 import { suiteTotals, type Totals } from "../../../engine/reporters/coverage/totals.ts";
-import { formatSeconds, shortNumber } from "../../../engine/reporters/format.ts";
+import { type Figure, faultCountOf, searchTableOf, simulatedTimeOf } from "../../../engine/reporters/figures.ts";
+import { shortNumber } from "../../../engine/reporters/format.ts";
 import { renderUnexecuted } from "./change.ts";
 import { renderSparkline } from "./curves.ts";
 import { type Content, html, type Markup } from "./html.ts";
@@ -91,13 +92,14 @@ function describeOutcome({ suites, violations, preexisting = [], knownFindings, 
   ];
 }
 
-function renderFigures({ virtualSeconds, suites }: CampaignResult, totals: Totals): Markup {
-  const faults = suites.flatMap((suite) => Object.values(suite.faults)).reduce((sum, each) => sum + each, 0);
-  const figure = (value: string, label: string): Markup => html`<div><dt>${label}</dt><dd>${value}</dd></div>`;
+function renderFigures({ suites }: CampaignResult, totals: Totals): Markup {
+  const figure = (value: string, label: Content): Markup => html`<div><dt>${label}</dt><dd>${value}</dd></div>`;
   const share = (value: Share, label: string): Content => value.total > 0 && figure(percent(value), label);
+  const counted = ({ text, limit }: Figure, label: string): Markup =>
+    limit === "" ? figure(text, label) : figure(text, html`<a href="#searches" title="${label}${limit}">${label}*</a>`);
   const effort = isVerification({ suites })
     ? [figure(formatCount(statesOf(suites)), "states")]
-    : [figure(formatSeconds(virtualSeconds), "simulated"), figure(formatCount(faults), "faults injected")];
+    : [counted(simulatedTimeOf(suites), "simulated"), counted(faultCountOf(suites), "faults injected")];
   return html`<dl class="figures">${[
     ...effort,
     share(totals.situations, "of situations"),
@@ -157,6 +159,24 @@ ${measures.map((measure) => html`<th class="capital">${measure}</th>`)}${hasCurv
     id: "suites",
     title: "Suites",
     body: html`<div class="card scroll"><table class="list"><thead>${head}</thead><tbody>${suites.map(row)}</tbody></table></div>`,
+  };
+}
+
+/** Builds the section with the figures of each search. */
+export function searchesSection({ suites }: CampaignResult): Section | null {
+  const [head, ...rows] = searchTableOf(suites) ?? [];
+  if (head === undefined) return null;
+  const heads = head.map((title, i) => html`<th class="capital${i > 0 && " number"}">${title}</th>`);
+  const body = rows.map(
+    ([label, ...cells]) =>
+      html`<tr><th scope="row">${label}</th>${cells.map((cell) => html`<td class="number">${cell}</td>`)}</tr>`,
+  );
+  const { limit } = simulatedTimeOf(suites);
+  return {
+    id: "searches",
+    title: "Searches",
+    ...(limit !== "" && { note: `* Simulated time and faults are counted${limit}.` }),
+    body: html`<div class="card scroll"><table class="list dense"><thead><tr>${heads}</tr></thead><tbody>${body}</tbody></table></div>`,
   };
 }
 
