@@ -174,7 +174,7 @@ function addRunSelection(command: Command): void {
     .addOption(
       new Option(
         "--component <name>",
-        "make only component runs, all of this component, and skip the corpus",
+        "make only component runs, all of this component; of the corpus, run only its named scenarios",
       ).conflicts(["scenario", "searchCorpus"]),
     )
     .addOption(

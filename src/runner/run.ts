@@ -24,7 +24,7 @@ import { homeOf, type SuiteHome } from "./loader/failure-owner.ts";
 import { loadVariant } from "./loader/patched-suites.ts";
 import { PROJECT_ROOT } from "./loader/project.ts";
 import { defaultRealSuitesOf, type RealOptions, realComponentsFor, realSuitesOf } from "./loader/real-components.ts";
-import { findScenarios, type SuiteModule } from "./loader/regressions.ts";
+import { findScenarios, findScenariosOfComponent, type SuiteModule } from "./loader/regressions.ts";
 import { type LoadedScenario, modulesNamedIn, realOptionsFor } from "./loader/scenarios.ts";
 import { readSearchCorpus } from "./loader/search-corpus.ts";
 import { assertSuitesExist, pickSuites, suitesIn } from "./loader/suites.ts";
@@ -189,6 +189,10 @@ function withCorpus(
   if (shard.index > 0) return { suite, plan, corpus: [], unreadable: [] };
   const stored = options.searchCorpus === undefined ? [] : readSearchCorpus(options.searchCorpus, suite);
   const scope = { leftOut: [THE_CORPUS, ...otherComponents(plan.component)] };
+  if (options.corpus && plan.component !== undefined) {
+    const own = findScenariosOfComponent(suites, suite, module, plan.component);
+    return { suite, plan, corpus: own.filter((entry) => isFor(options, entry)), unreadable: [], scope };
+  }
   if (!options.corpus || plan.searches !== undefined) return { suite, plan, corpus: stored, unreadable: [], scope };
   const named = findScenarios(suites, suite, module, profile.regressionsOnly || options.manifests !== undefined);
   if (options.manifests !== undefined)

@@ -7,6 +7,7 @@ import type { FileFormat } from "../../engine/reporters/index.ts";
 import { NO_COLORS } from "../../engine/reporters/text.ts";
 import { CampaignReports, type ReportingOptions } from "../../runner/campaign/reports.ts";
 import { mergeResults, readResult } from "../../runner/campaign/results.ts";
+import { readSource } from "../../runner/coverage/sources.ts";
 import { commandLine, OutputFiles } from "../../runner/failure-files.ts";
 import { unknownSuite } from "../../runner/loader/suites.ts";
 import { UsageError } from "../../runner/loader/usage-error.ts";
@@ -49,7 +50,7 @@ export async function reportCommand(
     if (format === "html") return reports.page(result, out ?? "campaign.html");
     if (format !== "text") return reports.file(format, result);
     const shown = withSuites(result, options.suite);
-    const details = options.verbose === true ? `${renderCoverage(shown)}\n` : "";
+    const details = options.verbose === true ? `${renderCoverage(shown, readSource)}\n` : "";
     const paint = out === undefined ? colorsFor(process.stdout) : NO_COLORS;
     const commands = { details: typed && commandLine("report", ...typed.without("out"), "--verbose") };
     return details + reports.text(result, shown, paint, { page, commands });

@@ -3,22 +3,34 @@ import type { CampaignResult, SuiteResult } from "../harness/results/result.ts";
 import { formatCount } from "../narration/numbers.ts";
 import { printable, truncate } from "../narration/text.ts";
 import { compareText, groupBy } from "../simulator/collections.ts";
+import { codeGapsOf, renderGap, type SourceOf } from "./coverage/code-gaps.ts";
+import { HOW_TO_CLOSE } from "./coverage/overview.ts";
 import { isRuleHit, MESSAGES_COMPONENT, type RuleRow, ruleRowsOf, usedColumns } from "./coverage/rules.ts";
 import { codeShares, fraction, missedOf, missedRanges, percent } from "./coverage/share.ts";
+import { subjectNameOf } from "./coverage/subject.ts";
 import { allFiles, ruleShare } from "./coverage/totals.ts";
 import { formatTable, wrapText } from "./format.ts";
 import { situationsOf } from "./situations.ts";
 
 const WIDTH = 100;
+const EXCERPT_SIZE = 2;
+const EXCERPT_WIDTH = 130;
 const NAME_WIDTH_MAX = 56;
 
 /**
- * Renders a campaign's full coverage as text: each situation (`sometimes` property), each rule by kind of fault, and
- * each file with uncovered code.
+ * Renders a campaign's full coverage as text: each gap in the code under test, each situation (`sometimes` property),
+ * each rule by kind of fault, and each file with uncovered code.
  */
-export function renderCoverage(result: CampaignResult): string {
+export function renderCoverage(result: CampaignResult, sourceOf?: SourceOf): string {
   const blocks = result.suites.flatMap((suite) => [...situationBlocks(suite), ...ruleBlocks(suite)]);
-  return `${[...blocks, ...codeBlocks(allFiles(result))].join("\n\n")}\n`;
+  return `${[...gapBlocks(result, sourceOf), ...blocks, ...codeBlocks(allFiles(result))].join("\n\n")}\n`;
+}
+
+function gapBlocks(result: CampaignResult, sourceOf: SourceOf | undefined): readonly string[] {
+  const lines = codeGapsOf(result, sourceOf).flatMap((gap) => renderGap(gap, EXCERPT_SIZE, EXCERPT_WIDTH));
+  if (lines.length === 0) return [];
+  const title = `${printable(subjectNameOf(result)!)}: code that no run executed`;
+  return [[title, wrapText(HOW_TO_CLOSE, WIDTH, "  "), ...lines.map((line) => `  ${line}`)].join("\n")];
 }
 
 function situationBlocks(result: SuiteResult): readonly string[] {

@@ -40,6 +40,7 @@ const timedSuite: SuiteOf<RaftSuiteTypes, RaftScenario> = {
   properties: raftProperties.map((one) => (one === consistentReplies ? consistentRepliesOfChain : one)),
   // Each rule of the model emits a named note. Coverage counts the notes, and faults can wait for them.
   rules: RAFT_NOTES,
+  subject: { name: "raft", paths: ["models/raft/"] },
   notes: { system: raftSystem, names: RAFT_NOTES },
   arbitrary: raftScenario,
   contradiction: findScenarioError,

@@ -38,6 +38,7 @@ export const storeSuite: SuiteOf<StoreWorldTypes, StoreScenario> = {
   ),
   properties: storeProperties,
   rules: [...RAFT_NOTES.filter(isReachable), ...STORE_NOTES, ...CLIENT_NOTES],
+  subject: { name: "store", paths: ["models/store/", "models/client/"], rules: ["store/", "client/"] },
   notes: { system: storeSystem, names: [...RAFT_NOTES, ...STORE_NOTES, ...CLIENT_NOTES] },
   arbitrary: storeScenario,
   contradiction: (scenario) => findRealPart(scenario) ?? findScenarioError(scenario),

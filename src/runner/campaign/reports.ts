@@ -4,7 +4,12 @@ import { dirname, join, relative, sep } from "node:path";
 import process from "node:process";
 import type { CampaignResult } from "../../engine/harness/results/result.ts";
 import { decideVerdict } from "../../engine/harness/verdict/verdict.ts";
-import { coverageFailures, parseThresholds, type Thresholds } from "../../engine/reporters/coverage/gate.ts";
+import {
+  coverageFailures,
+  needsCodeCoverage,
+  parseThresholds,
+  type Thresholds,
+} from "../../engine/reporters/coverage/gate.ts";
 import { renderCoverageMarkdown } from "../../engine/reporters/coverage/markdown.ts";
 import { mayReplace } from "../../engine/reporters/coverage/regressions.ts";
 import { renderCoverageSummary } from "../../engine/reporters/coverage/summary.ts";
@@ -56,7 +61,7 @@ export class CampaignReports {
 
   /** Whether a threshold is about code coverage (lines, branches or functions), which only `--coverage` measures. */
   get needsCode(): boolean {
-    return (["lines", "branches", "functions"] as const).some((measure) => this.#thresholds?.[measure] !== undefined);
+    return needsCodeCoverage(this.#thresholds ?? {});
   }
 
   /** The paths of the result files that the options ask for, and of their earlier versions. */
@@ -87,7 +92,7 @@ export class CampaignReports {
     const { reports, verbose } = this.#options;
     const width = process.stdout.columns || undefined;
     const layout = { paint, width: Math.min(width ?? WIDTH_MAX, WIDTH_MAX), baseline: this.#baseline };
-    const coverage = shown === null ? undefined : renderCoverageSummary(shown, layout);
+    const coverage = shown === null ? undefined : renderCoverageSummary(shown, { ...layout, sourceOf: readSource });
     const folder = reports === "reports" ? [] : ["--reports", reports];
     const details = this.#isSaved ? commandLine("report", ...folder, "--verbose") : commands.details;
     // A new baseline does not help against an unmet threshold.
@@ -111,7 +116,9 @@ export class CampaignReports {
   file(format: FileFormat, result: CampaignResult): string {
     if (format !== "markdown") return REPORTERS.find(({ name }) => name === format)!.render(result);
     const isShown = this.hasGate || hasCodeCoverage(result);
-    const coverage = isShown ? renderCoverageMarkdown(result, { baseline: this.#baseline }) : undefined;
+    const coverage = isShown
+      ? renderCoverageMarkdown(result, { baseline: this.#baseline, sourceOf: readSource })
+      : undefined;
     return markdown.renderMarkdown(result, { coverage });
   }
 

@@ -52,9 +52,35 @@ export function findScenarios(
   module: SuiteModule | undefined,
   regressionsOnly = false,
 ): { readonly entries: readonly LoadedScenario[]; readonly dropped: readonly string[] } {
+  return loadScenariosOf(suites, suite, module, (file) => !regressionsOnly || mayBeRegression(file));
+}
+
+/**
+ * Loads the named scenarios and the saved regressions that run one component alone.
+ *
+ * @throws UsageError if a file that names a component is invalid
+ */
+export function findScenariosOfComponent(
+  suites: readonly AnySuite[],
+  suite: AnySuite,
+  module: SuiteModule | undefined,
+  component: string,
+): readonly LoadedScenario[] {
+  // Validating all other files would take longer than many component runs.
+  const mayBeOwn = (file: string) => /\bcomponent["']?\s*:/.test(readText(file));
+  const { entries } = loadScenariosOf(suites, suite, module, mayBeOwn);
+  return entries.filter(({ scenario }) => suite.componentRuns?.componentOf?.(scenario) === component);
+}
+
+function loadScenariosOf(
+  suites: readonly AnySuite[],
+  suite: AnySuite,
+  module: SuiteModule | undefined,
+  isWanted: (file: string) => boolean,
+) {
   const named = namedScenarioFiles(suite);
   const near = module !== undefined && existsSync(module.file) ? filesNear(module, suite, named) : null;
-  const files = [...named, ...(near?.files ?? [])].filter((file) => !regressionsOnly || mayBeRegression(file));
+  const files = [...named, ...(near?.files ?? [])].filter(isWanted);
   const loaded = files.map((file) => loadScenario(suites, displayPath(file)));
   const misplaced = loaded
     .filter((entry) => entry.suite !== suite)

@@ -8,6 +8,7 @@ import { FindingEvidence } from "../edits/known-findings.ts";
 import { ClientTallySchema } from "../suite/client-tally.ts";
 import { ChangeSchema } from "./change.ts";
 import { FileCoverageSchema } from "./code-coverage.ts";
+import { CoverageSubjectSchema } from "./coverage-subject.ts";
 import { RELEASED_FIELDS } from "./released-fields.ts";
 
 const Count = Schema.Int;
@@ -173,6 +174,10 @@ const COVERAGE_FIELDS = {
       ),
     }),
     "How often each kind of message arrived and each rule was taken, by the kinds of fault that were active; `none` comes first.",
+  ),
+  subject: optional(
+    CoverageSubjectSchema,
+    "The part of `code` and of the rules that is under test: the suite's own models, or those of `--component`. Without it, everything is.",
   ),
   code: optional(
     Schema.Array(FileCoverageSchema),

@@ -52,7 +52,7 @@ export interface SuiteFacts
  */
 export function suiteResultOf(
   suite: AnySuite,
-  plan: Pick<CampaignPlan, "profile" | "shard" | "verification" | "searches">,
+  plan: Pick<CampaignPlan, "profile" | "shard" | "verification" | "searches" | "component">,
   { tally, corpus, unknown = [], leftOut, obligations, ...facts }: SuiteFacts,
 ): SuiteResult {
   const sums = emptyTotals();
@@ -108,10 +108,22 @@ export function suiteResultOf(
       neverTaken: suite.rules.filter((rule) => coverage[rule] === undefined),
       firstRuns: sortedByKey(firstRuns),
     },
+    ...subjectFieldOf(suite, plan.component, facts.code),
     hash: tally.hash(),
     // A shard includes the hash of each run, because `report` needs them to compute the hash of the whole campaign.
     ...(plan.shard.of > 1 && { runHashes: tally.runHashes() }),
   };
+}
+
+/** If a user's module has copied a built-in suite, `--coverage` measures the user's files instead of the models. */
+function subjectFieldOf(
+  suite: AnySuite,
+  component: string | undefined,
+  code: SuiteResult["code"],
+): Pick<SuiteResult, "subject"> {
+  const subject = component === undefined ? suite.subject : suite.componentRuns?.subjectOf?.(component);
+  const hasModels = testedBy(suite) === "models" && (code?.some(({ origin }) => origin === "seatrial") ?? true);
+  return subject !== undefined && hasModels ? { subject } : {};
 }
 
 function figuresOfCorpus({ virtualUs, struck, reached, coverage }: RunTotals, { rules }: AnySuite): SearchFigures {

@@ -4,6 +4,7 @@ import type { Remark } from "../../checkers/remarks.ts";
 import type { Narrator } from "../../narration/narrator.ts";
 import type { OverviewRecorder } from "../../narration/overview.ts";
 import type { Fault } from "../../simulator/faults.ts";
+import type { CoverageSubject } from "../results/coverage-subject.ts";
 import type { MissedTimer } from "./missed-timers.ts";
 import type { Profile } from "./profile.ts";
 
@@ -39,6 +40,8 @@ export interface ReportHooks<T extends MachineTypes, S> {
    * run took.
    */
   readonly rules: readonly string[];
+  /** @internal For a built-in suite: the models that it is about. Coverage reports lead with them. */
+  readonly subject?: CoverageSubject;
   /**
    * Creates the narrator that describes a run in domain terms for `replay`. By default, messages and requests are shown
    * as raw data.

@@ -6,6 +6,7 @@ import type { Bounds, Exploration } from "../../explorer/types.ts";
 import type { Screening } from "../../rounds/environment.ts";
 import type { Fault } from "../../simulator/faults.ts";
 import type { ProcessView } from "../../simulator/system.ts";
+import type { CoverageSubject } from "../results/coverage-subject.ts";
 import type { Arbitrary } from "./fast-check.ts";
 import type { Profile } from "./profile.ts";
 import type { Operation, Scenario } from "./scenario.ts";
@@ -151,6 +152,10 @@ export interface ComponentRuns<S = Scenario> extends SideSearch {
   readonly arbitrary: Arbitrary<S>;
   /** The generator of each component by its name, for a campaign that tests only one. */
   readonly components?: Readonly<Record<string, Arbitrary<S>>>;
+  /** @internal Returns the code of a component, with which the coverage of a campaign of only that component leads. */
+  subjectOf?(this: void, component: string): CoverageSubject;
+  /** @internal Returns the component that a scenario runs alone. A campaign of that component runs the scenario too. */
+  componentOf?(this: void, scenario: S): string | undefined;
   /** Returns how many of them follow each generated run. */
   count(profile: Profile): number;
   /** @internal If the suite's properties declare the components that they judge: checks the declaration of one. */

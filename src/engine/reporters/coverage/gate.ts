@@ -3,20 +3,31 @@ import { formatCount } from "../../narration/numbers.ts";
 import { joinNames, printable } from "../../narration/text.ts";
 import { failuresByProperty } from "./gaps.ts";
 import { regressionsOf } from "./regressions.ts";
-import { hasBranchCounts, MEASURES, type Measure, percent } from "./share.ts";
+import { CODE_MEASURES, hasBranchCounts, MEASURES, type Measure, percent } from "./share.ts";
+import { labelOf, subjectOfSuite } from "./subject.ts";
 import { campaignTotals, type Totals } from "./totals.ts";
 
+const SUBJECT_MEASURES = ["rules", ...CODE_MEASURES] as const;
+
+/** The names of thresholds. One that begins with `subject-` applies to the code under test of each suite. */
+const NAMES = [...MEASURES, ...SUBJECT_MEASURES.map((measure) => `subject-${measure}` as const)];
+
 /** The minimum coverage that passes for each measure, in percent. */
-export type Thresholds = Partial<Record<Measure, number>>;
+export type Thresholds = Partial<Record<(typeof NAMES)[number], number>>;
+
+/** Whether a threshold is about lines, branches or functions, which only `--coverage` measures. */
+export function needsCodeCoverage(thresholds: Thresholds): boolean {
+  return CODE_MEASURES.some((measure) => (thresholds[measure] ?? thresholds[`subject-${measure}`]) !== undefined);
+}
 
 /** Reads `80`, which means lines, or `lines=80,rules=95`. Throws an Error that says what was expected. */
 export function parseThresholds(text: string): Thresholds {
   const thresholds: Thresholds = {};
   for (const part of text.split(",")) {
     const [, name = "lines", value = ""] = /^(?:([^=]*)=)?(.*)$/s.exec(part)!;
-    const measure = MEASURES.find((each) => each === name.trim());
+    const measure = NAMES.find((each) => each === name.trim());
     if (measure === undefined)
-      throw new Error(`expected one of ${MEASURES.join(", ")} before "=", not "${printable(name.trim())}"`);
+      throw new Error(`expected one of ${NAMES.join(", ")} before "=", not "${printable(name.trim())}"`);
     const number = Number(/^\s*(\d+(?:\.\d+)?)\s*%?\s*$/.exec(value)?.[1]);
     if (!(number <= 100))
       throw new Error(
@@ -44,18 +55,32 @@ export function coverageFailures(result: CampaignResult, { thresholds, baseline 
 }
 
 function unmetThresholds(result: CampaignResult, thresholds: Thresholds): readonly string[] {
-  const totals = campaignTotals(result);
-  return MEASURES.flatMap((measure) => {
-    const least = thresholds[measure];
-    if (least === undefined) return [];
-    const obstacle = whyUnmeasured(result, totals, measure);
-    if (obstacle !== null) return [`The threshold of ${least} % for ${measure} cannot be checked: ${obstacle}.`];
-    const share = totals[measure];
-    // The tolerance is for rounding: 64.4 * 250 is a little more than 16,100.
-    if (share.covered * 100 >= least * share.total - 1e-6) return [];
-    const figures = `${percent(share, 1)} (${formatCount(share.covered)} of ${formatCount(share.total)})`;
-    return [`Coverage of ${measure} is ${figures}, below the threshold of ${least} %.`];
+  // Each suite must meet the threshold alone, so that a well-covered subject cannot hide another.
+  const ofSubjects = result.suites.flatMap((suite) => {
+    const own = { ...result, suites: [subjectOfSuite(suite)], ...(suite.subject && { unusedCode: [] }) };
+    return SUBJECT_MEASURES.flatMap((measure) =>
+      checkThreshold(own, measure, thresholds[`subject-${measure}`], `${measure} in ${printable(labelOf(suite))}`),
+    );
   });
+  return [...ofSubjects, ...MEASURES.flatMap((measure) => checkThreshold(result, measure, thresholds[measure]))];
+}
+
+/** Returns the sentence about an unmet threshold, if there is one. */
+function checkThreshold(
+  result: CampaignResult,
+  measure: Measure,
+  least: number | undefined,
+  label: string = measure,
+): readonly string[] {
+  if (least === undefined) return [];
+  const totals = campaignTotals(result);
+  const obstacle = whyUnmeasured(result, totals, measure);
+  if (obstacle !== null) return [`The threshold of ${least} % for ${label} cannot be checked: ${obstacle}.`];
+  const share = totals[measure];
+  // The tolerance is for rounding: 64.4 * 250 is a little more than 16,100.
+  if (share.covered * 100 >= least * share.total - 1e-6) return [];
+  const figures = `${percent(share, 1)} (${formatCount(share.covered)} of ${formatCount(share.total)})`;
+  return [`Coverage of ${label} is ${figures}, below the threshold of ${least} %.`];
 }
 
 /** The ends of the sources that `always` and its like give their properties, also in the results of earlier releases. */

@@ -4,8 +4,23 @@ import { propertyNameIn } from "../../narration/property-names.ts";
 import { joinNames, truncate } from "../../narration/text.ts";
 import { searchesReaching } from "../figures.ts";
 import { type CoverageGap, describeChanges, findSuite, gapsOf, isRequired } from "./gaps.ts";
-import { hitsOf, type Measure, missedOf } from "./share.ts";
-import { campaignTotals, componentTotals, suiteTotals, type Totals, unusedFiles, unusedNames } from "./totals.ts";
+import { hitsOf, type Measure, missedOf, percent } from "./share.ts";
+import { labelOf, otherPartOf, ruleTestOf, subjectNameOf, subjectOfSuite, subjectPartOf } from "./subject.ts";
+import {
+  campaignTotals,
+  componentTotals,
+  fileTotals,
+  suiteTotals,
+  type Totals,
+  unusedFiles,
+  unusedNames,
+} from "./totals.ts";
+
+export const HOW_TO_CLOSE =
+  "To close a gap, write a named scenario that meets its condition, and repeat the campaign with saved scenarios.";
+
+/** The name of the row that has the subjects together with all other code. */
+export const ALL_CODE = "all code";
 
 /** A list of names under a label. A summary shows as many as fit. */
 export interface NameList {
@@ -17,14 +32,21 @@ export interface NameList {
 export interface CoverageOverview {
   /** The measures to show as columns: those for which any row has data. */
   readonly measures: readonly Measure[];
+  /** The name of the code under test, or null if that is all code. */
+  readonly subject: string | null;
+  /** The coverage of each suite's code under test. */
   readonly suites: readonly Totals[];
-  /** The row with the campaign's total. There is none if the row of a single suite already shows it. */
+  /** The rows with the total of the code under test, and with that of all code, unless another row already shows it. */
   readonly totals: readonly Totals[];
-  /** The components that are not fully covered, with the largest gap first. */
+  /** The components of the code under test that are not fully covered, or its files if it is only one. The largest gap comes first. */
   readonly components: readonly Totals[];
+  /** The columns of their table. */
+  readonly componentMeasures: readonly Measure[];
   readonly completeComponents: number;
   /** The non-empty lists of coverage gaps, most urgent first. */
   readonly lists: readonly NameList[];
+  /** The components that are not under test, each with its share of lines or else of rules. */
+  readonly others: NameList | null;
   readonly unused: NameList | null;
   /** The comparison with the baseline, in a sentence. */
   readonly comparison: string | null;
@@ -38,14 +60,29 @@ export function coverageOverview(result: CampaignResult, baseline: CampaignResul
   const measures = (["situations", "properties", "rules", "lines", "branches"] as const).filter(
     (each) => total[each].total > 0,
   );
-  const components = componentTotals(result);
+  const subject = subjectNameOf(result);
+  const tested = subjectPartOf(result);
+  const components = subject === null ? componentTotals(result) : partsOf(tested);
+  const hasRules = subject === null || components.some(({ rules }) => rules.total > 0);
+  const others = subject === null ? [] : describeOtherCode(result);
   const incomplete = components.filter((component) => measures.some((each) => missedOf(component[each]) > 0));
   const gaps = gapsOf(result, baseline);
   return {
     measures,
-    suites: result.suites.map(suiteTotals),
-    totals: result.suites.length > 1 || unusedLines > 0 ? [total] : [],
+    subject,
+    suites: result.suites.map((suite) => ({ ...suiteTotals(subjectOfSuite(suite)), name: labelOf(suite) })),
+    totals: [
+      ...(result.suites.length > 1 || unusedLines > 0 ? [campaignTotals(tested)] : []),
+      ...(others.length > 0 ? [{ ...total, name: ALL_CODE }] : []),
+    ],
     components: incomplete,
+    componentMeasures: measures.filter(
+      (each) => each !== "situations" && each !== "properties" && (each !== "rules" || hasRules),
+    ),
+    others:
+      others.length > 0
+        ? { label: `Other code, by its ${total.lines.total > 0 ? "lines" : "rules"}`, names: others }
+        : null,
     completeComponents: components.length - incomplete.length,
     lists: listsOf(result, gaps).filter(({ names }) => names.length > 0),
     unused:
@@ -56,6 +93,24 @@ export function coverageOverview(result: CampaignResult, baseline: CampaignResul
     comparison: baseline !== undefined && gaps.length > 0 ? describeChanges(gaps) : null,
     unmeasured: describeUnmeasured(result),
   };
+}
+
+function partsOf(tested: CampaignResult): readonly Totals[] {
+  const components = componentTotals(tested);
+  return components.length === 1 ? fileTotals(tested) : components;
+}
+
+/** Names the other components that ran, the best covered first, and counts the rest. */
+function describeOtherCode(result: CampaignResult): readonly string[] {
+  const others = componentTotals(otherPartOf(result));
+  const measure = others.some(({ lines }) => lines.total > 0) ? "lines" : "rules";
+  const ratioOf = ({ [measure]: { covered, total } }: Totals) => covered / total;
+  const used = others.filter((one) => one[measure].covered > 0).sort((a, b) => ratioOf(b) - ratioOf(a));
+  const idle = others.filter((one) => one[measure].covered === 0 && one[measure].total > 0).length;
+  return [
+    ...used.map((one) => `${one.name} ${percent(one[measure])}`),
+    ...(idle > 0 ? [`${pluralize(idle, "component")} at 0 %`] : []),
+  ];
 }
 
 function describeUnmeasured({ suites }: CampaignResult): string | null {
@@ -70,6 +125,11 @@ function listsOf(result: CampaignResult, gaps: readonly CoverageGap[]): readonly
     searchesReaching(findSuite(result, suite)!, kind === "rule" ? "rules" : "situations", name);
   const auxiliary = open.filter((gap) => searchesOf(gap).length > 0);
   const missed = open.filter((gap) => gap.kind === "situation" && !auxiliary.includes(gap));
+  const isTested = subjectNameOf(result) === null ? () => false : ruleTestOf(result.suites);
+  const taken = new Set(result.suites.flatMap(({ coverage }) => Object.keys(coverage.rows)));
+  const untaken = open.filter(
+    (gap) => gap.kind === "rule" && isTested(gap.name) && !taken.has(gap.name) && !auxiliary.includes(gap),
+  );
   const unfailing = gaps.filter(({ kind, change }) => kind === "property" && change !== "resolved");
   const required = missed.filter(({ suite, name }) => isRequired(findSuite(result, suite)!, name));
   const namesOf = (some: readonly CoverageGap[]): readonly string[] => [
@@ -79,6 +139,7 @@ function listsOf(result: CampaignResult, gaps: readonly CoverageGap[]): readonly
     { label: "Properties that never failed", names: namesOf(unfailing) },
     { label: "Required situations never reached", names: namesOf(required) },
     { label: "Situations never reached", names: namesOf(missed.filter((gap) => !required.includes(gap))) },
+    { label: "Rules never taken", names: namesOf(untaken) },
     {
       label: `Reached only by ${joinNames([...new Set(auxiliary.flatMap(searchesOf))])}, which thresholds do not count`,
       names: namesOf(auxiliary),

@@ -7,7 +7,7 @@ export interface Share {
   readonly total: number;
 }
 
-const CODE_MEASURES = ["lines", "branches", "functions"] as const;
+export const CODE_MEASURES = ["lines", "branches", "functions"] as const;
 export const MEASURES = ["situations", "properties", "rules", ...CODE_MEASURES] as const;
 
 export type CodeMeasure = (typeof CODE_MEASURES)[number];

@@ -1,9 +1,11 @@
 import type { FileCoverage } from "../../harness/results/code-coverage.ts";
 import type { CampaignResult } from "../../harness/results/result.ts";
+import { formatCount } from "../../narration/numbers.ts";
 import { printable, truncate } from "../../narration/text.ts";
 import type { Colors } from "../colors.ts";
 import { wrapText } from "../format.ts";
-import { coverageOverview, describeOmitted, type NameList } from "./overview.ts";
+import { type CodeGap, codeGapsOf, renderGap, type SourceOf } from "./code-gaps.ts";
+import { ALL_CODE, coverageOverview, describeOmitted, type NameList } from "./overview.ts";
 import { fraction, type Measure, missedOf, missedRanges, percent, type Share } from "./share.ts";
 import { allFiles, type Totals } from "./totals.ts";
 
@@ -12,6 +14,7 @@ export interface SummaryOptions {
   /** The width of the terminal, in columns. */
   readonly width: number;
   readonly baseline?: CampaignResult | undefined;
+  readonly sourceOf?: SourceOf | undefined;
 }
 
 /** Explains the measures that other coverage tools lack. */
@@ -21,7 +24,11 @@ const LEGENDS: Partial<Record<Measure, string>> = {
   rules: "rules: the decisions that a model can take, such as granting a vote",
 };
 
+const ALL_CODE_LEGEND = `${ALL_CODE}: the code under test and the other models, as --min-coverage lines=… counts them`;
+
+const EXCERPTS_MAX = 3;
 const SUITES_MAX = 6;
+const COMPONENTS_MIN = 3;
 const COMPONENTS_MAX = 10;
 /** The maximum number of output lines for the lists of gaps and the component rows together. */
 const GAP_LINES_MAX = 15;
@@ -29,15 +36,18 @@ const LIST_LINES_MAX = 4;
 const NAME_WIDTH_MIN = 14;
 
 /** The coverage of a campaign on one screen: by suite, then the gaps. It ends with a line break. */
-export function renderCoverageSummary(result: CampaignResult, { paint, width, baseline }: SummaryOptions): string {
+export function renderCoverageSummary(result: CampaignResult, options: SummaryOptions): string {
+  const { paint, width, baseline, sourceOf } = options;
   const overview = coverageOverview(result, baseline);
-  const { measures, suites, totals, components, lists, unused, comparison, unmeasured } = overview;
+  const { measures, suites, totals, components, componentMeasures, lists, others, unused, comparison, unmeasured } =
+    overview;
   const layout = { paint, width };
   const listLines = lists.flatMap((list) => renderList(list, width, LIST_LINES_MAX));
-  const shown = Math.min(COMPONENTS_MAX, GAP_LINES_MAX - listLines.length);
+  const excerpts = renderExcerpts(codeGapsOf(result, sourceOf), layout);
+  const shown = Math.max(COMPONENTS_MIN, Math.min(COMPONENTS_MAX, GAP_LINES_MAX - listLines.length - excerpts.length));
   const largest = components.slice(0, shown);
   const rest = describeOmitted(overview, shown);
-  const ofComponents = measures.filter((measure) => measure !== "situations" && measure !== "properties");
+  const legends = [...measures.flatMap((measure) => LEGENDS[measure] ?? []), ...(others ? [ALL_CODE_LEGEND] : [])];
   const notes = [
     ...(measures.length === 0 ? ["Coverage: no suite has situations or rules."] : []),
     ...(comparison === null ? [] : [comparison]),
@@ -49,16 +59,16 @@ export function renderCoverageSummary(result: CampaignResult, { paint, width, ba
       : [
           ...renderTable("Coverage", [...suites.slice(0, SUITES_MAX), ...totals], measures, layout),
           ...(suites.length > SUITES_MAX ? [`  The total includes ${suites.length - SUITES_MAX} more suites.`] : []),
-          ...measures
-            .flatMap((measure) => LEGENDS[measure] ?? [])
-            .map((text) => paint.faint(wrapText(text, width, "  "))),
+          ...legends.map((text) => paint.faint(wrapText(text, width, "  "))),
         ],
     listLines.map((line) => paint.doubtful(line)),
     [
-      ...withMissedLines(renderTable("Largest gaps", largest, ofComponents, layout), largest, result, width),
+      ...withMissedLines(renderTable("Largest gaps", largest, componentMeasures, layout), largest, result, width),
       ...(rest === null ? [] : [paint.faint(`  ${rest}`)]),
     ],
+    excerpts,
     [
+      ...(others === null ? [] : renderList(others, width, 2).map((line) => paint.faint(line))),
       ...(unused === null ? [] : renderList(unused, width, 1)),
       ...notes.map((note) => paint.faint(wrapText(note, width, ""))),
     ],
@@ -67,6 +77,16 @@ export function renderCoverageSummary(result: CampaignResult, { paint, width, ba
     .filter((lines) => lines.length > 0)
     .map((lines) => lines.join("\n"))
     .join("\n\n")}\n`;
+}
+
+function renderExcerpts(gaps: readonly CodeGap[], { paint, width }: Pick<SummaryOptions, "paint" | "width">) {
+  if (gaps.length === 0) return [];
+  const more = `  and ${formatCount(gaps.length - EXCERPTS_MAX)} more, which the report and seatrial report --verbose show`;
+  return [
+    "Code that no run executed",
+    ...gaps.slice(0, EXCERPTS_MAX).flatMap((gap) => renderGap(gap, 1, width - 2).map((line) => `  ${line}`)),
+    ...(gaps.length > EXCERPTS_MAX ? [paint.faint(more)] : []),
+  ];
 }
 
 /**

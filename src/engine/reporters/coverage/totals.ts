@@ -70,14 +70,19 @@ export function componentTotals(result: CampaignResult): readonly Totals[] {
   const unused = new Set(result.unusedCode?.map(keyOfFile));
   const tested = [...files.keys()].filter((name) => files.get(name)!.some((file) => !unused.has(keyOfFile(file))));
   return [...new Set([...rules.keys(), ...tested])]
-    .map((name) => ({
-      name,
-      situations: shareOf([]),
-      properties: shareOf([]),
-      rules: ruleShare(rules.get(name) ?? []),
-      ...codeShares(files.get(name) ?? []),
-    }))
+    .map((name) => ({ ...totalsOfFiles(name, files.get(name) ?? []), rules: ruleShare(rules.get(name) ?? []) }))
     .sort(compareGaps);
+}
+
+/** The code coverage of each file. The file with the most uncovered items comes first. */
+export function fileTotals(result: CampaignResult): readonly Totals[] {
+  return allFiles(result)
+    .map((file) => totalsOfFiles(file.path, [file]))
+    .sort(compareGaps);
+}
+
+export function totalsOfFiles(name: string, files: readonly FileCoverage[]): Totals {
+  return { name, situations: shareOf([]), properties: shareOf([]), rules: shareOf([]), ...codeShares(files) };
 }
 
 /**

@@ -18,8 +18,10 @@ import {
   unexecutedFunctions,
 } from "../change.ts";
 import { describeClients } from "../clients.ts";
+import { isRequired } from "../coverage/gaps.ts";
 import { injectedFaultsOf } from "../figures.ts";
 import { describeFinding } from "../known-findings.ts";
+import { missedSituationsOf } from "../situations.ts";
 import { type Layout, stepLine } from "./layout.ts";
 
 /** The plain words for the kinds of fault, in the order in which a report lists them. */
@@ -171,10 +173,10 @@ function findingLines(findings: SuiteResult["knownFindings"], layout: Layout): s
 /** Says what a pass does not show, beyond the limits that its verdict line and its list of properties name. */
 export function describeUntested({ suites, verdict }: CampaignResult): readonly string[] {
   if (verdict !== "holds") return [];
-  const missed = sumBy(suites, ({ properties, reached, runs, verification }) =>
-    runs === 0 || verification !== undefined
+  const missed = sumBy(suites, (suite) =>
+    suite.runs === 0 || suite.verification !== undefined
       ? 0
-      : properties.filter(({ id, kind, required }) => kind === "sometimes" && !required && !reached[id]).length,
+      : missedSituationsOf(suite).filter((id) => !isRequired(suite, id)).length,
   );
   const unexecuted = unexecutedFunctions(suites);
   const areModels = suites.length > 0 && suites.every(({ tested }) => tested === "models");

@@ -18,6 +18,7 @@ import type { ClusterSuite } from "../shared/suite-base.ts";
 import { LAST_CHANGE_MS } from "./changes.ts";
 import type { Component } from "./component.ts";
 import { Declarations } from "./declarations.ts";
+import { subjectOfComponent } from "./subjects.ts";
 import { componentSystem, isUndisturbed } from "./system.ts";
 
 type Components = Readonly<Record<string, Component>>;
@@ -88,6 +89,8 @@ export function withComponentRuns(
     componentRuns: {
       of: { arbitrary: suite.arbitrary, system },
       ...scenariosOfComponents(components, withDefaults),
+      subjectOf: subjectOfComponent,
+      componentOf,
       count: ({ name }: Profile) => (name === "start" ? START_COUNT : count),
       declarationError: (property) => declarations.errorIn(property as ClusterProperty),
     },

@@ -6,6 +6,7 @@ import { lostProcessExemption } from "../../cluster/system/exemptions.ts";
 import { APISERVER } from "../components/apiserver.ts";
 import { componentField, scenariosOfComponents, withComponentRuns } from "../components/index.ts";
 import { KUBELET_COMPONENT } from "../components/kubelet/index.ts";
+import { codeOfModels } from "../components/subjects.ts";
 import { CLUSTER_SUITE_BASE, type ClusterSuite } from "../shared/suite-base.ts";
 import { withSmallWorlds } from "../small-worlds/index.ts";
 import { controlPlaneScenario, generatedCluster } from "./arbitrary.ts";
@@ -48,6 +49,7 @@ export const controlPlaneSuite: ClusterSuite = withSmallWorlds(
       ),
       properties: controlPlaneProperties,
       ...CLUSTER_SUITE_BASE,
+      subject: { name: "controllers", ...codeOfModels("controllers") },
       arbitrary: (profile, given, origin) =>
         given === undefined ? generatedCluster(profile, origin) : controlPlaneScenario(profile, given),
       excuse: (world) => lostProcessExemption(world.processes),

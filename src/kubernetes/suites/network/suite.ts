@@ -17,6 +17,7 @@ import { networkSystem } from "../../cluster/system/network.ts";
 import { findScenarioError } from "../../cluster/system/validation.ts";
 import { ENDPOINT_SLICE, ENDPOINTS_CONTROLLER, MIRRORING } from "../components/endpoints.ts";
 import { componentField, withComponentRuns } from "../components/index.ts";
+import { codeOfModels } from "../components/subjects.ts";
 import { CLUSTER_NOTES, CLUSTER_SUITE_BASE, type ClusterSuite } from "../shared/suite-base.ts";
 import { networkScenario, networkScenarioWith } from "./arbitrary.ts";
 import { KUBE_PROXY } from "./proxy-component.ts";
@@ -31,6 +32,11 @@ const COMPONENTS = {
 
 /** The number of component runs after each run of a whole cluster. Together they take an eighth as long as it does. */
 const COMPONENT_RUNS = 50;
+
+const SERVICE_CODE = codeOfModels(
+  "proxy",
+  ...["endpointslice", "endpoints", "node-ipam", "service-lb"].map((folder) => `controllers/${folder}`),
+);
 
 const wholeClusters: SuiteOf<ClusterTypes, NetworkScenario> = {
   name: "network",
@@ -56,6 +62,11 @@ const wholeClusters: SuiteOf<ClusterTypes, NetworkScenario> = {
     ...SERVICE_LB_NOTES,
     ...API_SERVER_NOTES.filter((name) => name.startsWith("apiserver/allocation/")),
   ],
+  subject: {
+    name: "network",
+    paths: [...SERVICE_CODE.paths, "models/network/dns.ts", "models/network/dns-server.ts"],
+    rules: [...SERVICE_CODE.rules, "dns/"],
+  },
   notes: { system: networkSystem, names: [...CLUSTER_NOTES, ...PROXY_NOTES, ...DNS_NOTES, ...TRAFFIC_CLIENT_NOTES] },
   arbitrary: networkScenario,
   contradiction: (scenario) => findScenarioError(withoutNodeNetwork(scenario)),

@@ -2,6 +2,7 @@ import { schedulingProperties } from "../../../../properties/scheduling.ts";
 import { standardProfiles } from "../../../engine/generators/profiles.ts";
 import { lostProcessExemption } from "../../cluster/system/exemptions.ts";
 import { withComponentRuns } from "../components/index.ts";
+import { subjectOfComponent } from "../components/subjects.ts";
 import { CLUSTER_SUITE_BASE, type ClusterSuite } from "../shared/suite-base.ts";
 import { COMPONENTS, SchedulerScenarioSchema, schedulerScenario } from "./arbitrary.ts";
 
@@ -25,6 +26,7 @@ export const schedulerSuite: ClusterSuite = withComponentRuns(
     ),
     properties: schedulingProperties,
     ...CLUSTER_SUITE_BASE,
+    subject: subjectOfComponent("scheduler"),
     arbitrary: schedulerScenario,
     excuse: (world) => lostProcessExemption(world.processes),
   },

@@ -6,8 +6,9 @@ import { pluralize } from "../../../engine/narration/numbers.ts";
 import { joinNames } from "../../../engine/narration/text.ts";
 import { type BaselineChange, changeOf } from "../../../engine/reporters/coverage/gaps.ts";
 import { listOmissions } from "../../../engine/reporters/coverage/overview.ts";
-import { codeShares, fraction, missedOf, percent, shareOf } from "../../../engine/reporters/coverage/share.ts";
-import { allFiles, compareGaps, filesByComponent, type Totals } from "../../../engine/reporters/coverage/totals.ts";
+import { codeShares, fraction, missedOf, percent } from "../../../engine/reporters/coverage/share.ts";
+import { otherPartOf, subjectNameOf, subjectPartOf } from "../../../engine/reporters/coverage/subject.ts";
+import { allFiles, compareGaps, filesByComponent, totalsOfFiles } from "../../../engine/reporters/coverage/totals.ts";
 import { describeChange } from "../../../engine/reporters/mutation/text.ts";
 import { type Content, html, type Markup } from "./html.ts";
 import { renderBadge, renderChange, renderShare, type Section } from "./widgets.ts";
@@ -46,25 +47,37 @@ export function codeSection(
     unused: new Set(result.unusedCode?.map(keyOfFile)),
     before: earlier.length === 0 ? undefined : new Map(earlier.map((file) => [keyOfFile(file), file])),
   };
-  const components = [...filesByComponent(files)]
-    .map(([name, group]) => ({ ...totalsOf(name, group), group, isUnused: areUnused(group, context) }))
-    .sort((a, b) => Number(a.isUnused) - Number(b.isUnused) || compareGaps(a, b))
-    .map(({ name, group }) => renderComponent(name, group, context));
-  const { lines, branches, functions } = codeShares(files);
-  const shares = [
-    `${percent(lines)} of lines (${fraction(lines)})`,
-    ...(branches.total > 0 ? [`${percent(branches)} of branches`] : []),
-    ...(functions.total > 0 ? [`${percent(functions)} of functions`] : []),
-  ];
+  const subject = subjectNameOf(result);
+  const tested = allFiles(subjectPartOf(result));
+  const others = subject === null ? [] : allFiles(otherPartOf(result));
+  const below =
+    others.length > 0 &&
+    html`<p class="note">With the other code, ${describeShares(files)} ran.</p>${renderCard("Other code", others, context)}`;
+  const where = subject === null ? "" : ` in ${subject}`;
   return {
     ...section,
-    note: `${joinNames(shares)} ran. Largest gaps first; unused code counts as 0 %.${omissions}`,
-    body: html`<div class="card"><div class="files head"><span>Component</span><span>Lines</span><span>Branches</span><span class="wide">Functions</span></div>${components}</div>`,
+    note: `${describeShares(tested)} ran${where}. Largest gaps first; unused code counts as 0 %.${omissions}`,
+    body: [renderCard(subject === null ? "Component" : "Code under test", tested, context, subject !== null), below],
   };
 }
 
-function totalsOf(name: string, files: readonly FileCoverage[]): Totals {
-  return { name, situations: shareOf([]), properties: shareOf([]), rules: shareOf([]), ...codeShares(files) };
+function describeShares(files: readonly FileCoverage[]): string {
+  const { lines, branches, functions } = codeShares(files);
+  return joinNames([
+    `${percent(lines)} of lines (${fraction(lines)})`,
+    ...(branches.total > 0 ? [`${percent(branches)} of branches`] : []),
+    ...(functions.total > 0 ? [`${percent(functions)} of functions`] : []),
+  ]);
+}
+
+/** @param opensOnly whether a single component shows its files at once */
+function renderCard(title: string, files: readonly FileCoverage[], context: CodeContext, opensOnly = false): Markup {
+  const groups = [...filesByComponent(files)];
+  const components = groups
+    .map(([name, group]) => ({ ...totalsOfFiles(name, group), group, isUnused: areUnused(group, context) }))
+    .sort((a, b) => Number(a.isUnused) - Number(b.isUnused) || compareGaps(a, b))
+    .map(({ name, group }) => renderComponent(name, group, context, opensOnly && groups.length === 1));
+  return html`<div class="card"><div class="files head"><span>${title}</span><span>Lines</span><span>Branches</span><span class="wide">Functions</span></div>${components}</div>`;
 }
 
 function areUnused(files: readonly FileCoverage[], { unused }: CodeContext): boolean {
@@ -94,16 +107,16 @@ function renderSummary(name: string, files: readonly FileCoverage[], context: Co
   return html`<summary class="files"><span class="name">${name}${unused}${survived}${renderChange(changeOfFiles(files, context))}</span>${renderShare(lines)}${renderShare(branches)}<span class="wide">${renderShare(functions)}</span></summary>`;
 }
 
-function renderComponent(name: string, files: readonly FileCoverage[], context: CodeContext): Content {
+function renderComponent(name: string, files: readonly FileCoverage[], context: CodeContext, isOpen: boolean): Content {
   const rendered = files
-    .map((file) => ({ ...totalsOf(file.path, [file]), file }))
+    .map((file) => ({ ...totalsOfFiles(file.path, [file]), file }))
     .sort(compareGaps)
     .map(
       ({ file }) =>
         html`<details class="file">${renderSummary(file.path, [file], context)}${renderSource(file, context)}</details>\n`,
     );
   if (files.length === 1 && files[0]!.path === name) return rendered;
-  return html`<details class="folder">${renderSummary(name, files, context)}${rendered}</details>`;
+  return html`<details class="folder"${isOpen && " open"}>${renderSummary(name, files, context)}${rendered}</details>`;
 }
 
 /**

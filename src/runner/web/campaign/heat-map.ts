@@ -11,6 +11,7 @@ import {
   usedColumns,
 } from "../../../engine/reporters/coverage/rules.ts";
 import { fraction, missedOf } from "../../../engine/reporters/coverage/share.ts";
+import { ruleTestOf } from "../../../engine/reporters/coverage/subject.ts";
 import { ruleShare } from "../../../engine/reporters/coverage/totals.ts";
 import { injectedFaultsOf, searchesReaching } from "../../../engine/reporters/figures.ts";
 import { compareText, groupBy } from "../../../engine/simulator/collections.ts";
@@ -109,22 +110,30 @@ function renderHeatMap(map: HeatMap, index: number): Markup {
     before === undefined || row.kind !== "rule"
       ? null
       : changeOf(isRuleHit(row), wasTaken.get(`${row.component} ${row.name}`));
+  const isTested = ruleTestOf(map.suites);
   const groups = [...groupBy(rows, ({ component }) => component)]
-    .map(([component, group]) => ({ component, group, share: ruleShare(group) }))
+    .map(([component, group]) => ({
+      component,
+      group,
+      share: ruleShare(group),
+      isOwn: group.some(({ name }) => isTested(name)),
+    }))
     .sort(
       (a, b) =>
         Number(a.component === MESSAGES_COMPONENT) - Number(b.component === MESSAGES_COMPONENT) ||
+        Number(b.isOwn) - Number(a.isOwn) ||
         Number(a.share.total === 0) - Number(b.share.total === 0) ||
         missedOf(b.share) - missedOf(a.share) ||
         compareText(a.component, b.component),
     );
-  const isOpen = groups.length <= UNFOLDED_COMPONENTS_MAX;
+  const isSingleSubject = groups.filter(({ isOwn }) => isOwn).length === 1;
   const heads = used.map(
     (column) => html`<th title="${describeFault(columns[column]!)}"><span>${columns[column]}</span></th>`,
   );
   return html`<div class="scroll${index === 0 ? "" : " inactive"}" data-panel="${index}"><table class="heat" aria-label="${name}">
 <thead><tr><th>Component</th><th>Rules taken</th>${heads}</tr></thead>
-${groups.map(({ component, group }) => {
+${groups.map(({ component, group, isOwn }) => {
+  const isOpen = groups.length <= UNFOLDED_COMPONENTS_MAX || (isOwn && isSingleSubject);
   const own = columnsOf(map, used, component);
   return html`<tbody${isOpen && html` class="open"`}>${renderComponent(component, group, own, group.map(changeOfRow), isOpen)}${renderRules(group, own, changeOfRow, map.suites)}</tbody>\n`;
 })}</table></div>`;

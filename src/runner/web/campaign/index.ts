@@ -4,6 +4,7 @@ import type { CampaignResult } from "../../../engine/harness/results/result.ts";
 import { isVerification } from "../../../engine/harness/verdict/verification.ts";
 import { pluralize } from "../../../engine/narration/numbers.ts";
 import { coverageGrowthOf } from "../../../engine/reporters/coverage/growth.ts";
+import { subjectPartOf } from "../../../engine/reporters/coverage/subject.ts";
 import { campaignTotals } from "../../../engine/reporters/coverage/totals.ts";
 import { formatSeconds } from "../../../engine/reporters/format.ts";
 import { changeSection } from "./change.ts";
@@ -11,6 +12,7 @@ import { codeSection } from "./code.ts";
 import { growthSection } from "./curves.ts";
 import { errorsSection, failuresSection, undecidedSection } from "./failures.ts";
 import { answersSection, exemptionsSection, faultsSection } from "./faults.ts";
+import { gapsSection } from "./gaps.ts";
 import { rulesSection } from "./heat-map.ts";
 import { html, Markup } from "./html.ts";
 import { mutantsSection, mutationHeadline, renderMutationHeader } from "./mutants.ts";
@@ -47,7 +49,7 @@ export function renderCampaignPage(
   result: CampaignResult,
   { baseline, mutation, sourceOf, linkTo }: CampaignPageOptions,
 ): string {
-  const totals = campaignTotals(result);
+  const totals = campaignTotals(subjectPartOf(result));
   const growths = result.suites.map((suite) => coverageGrowthOf(suite, result.shard));
   const code = codeSection(result, baseline, sourceOf, mutation?.mutants);
   const properties = propertiesSection(result);
@@ -59,6 +61,7 @@ export function renderCampaignPage(
     undecidedSection(result),
     changeSection(result),
     mutation === undefined ? null : mutantsSection(mutation),
+    gapsSection(result, sourceOf),
     ...(isOfUser ? [properties, code] : []),
   ];
   const sideBySide = [

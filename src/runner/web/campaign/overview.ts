@@ -9,6 +9,7 @@ import { truncate } from "../../../engine/narration/text.ts";
 import { describeChanges, gapsOf } from "../../../engine/reporters/coverage/gaps.ts";
 import type { CoverageGrowth } from "../../../engine/reporters/coverage/growth.ts";
 import { percent, type Share } from "../../../engine/reporters/coverage/share.ts";
+import { labelOf, subjectNameOf, subjectOfSuite } from "../../../engine/reporters/coverage/subject.ts";
 import { suiteTotals, type Totals } from "../../../engine/reporters/coverage/totals.ts";
 import { type Figure, faultCountOf, searchTableOf, simulatedTimeOf } from "../../../engine/reporters/figures.ts";
 import { shortNumber } from "../../../engine/reporters/format.ts";
@@ -97,6 +98,7 @@ function renderFigures({ suites }: CampaignResult, totals: Totals): Markup {
   const share = (value: Share, label: string): Content => value.total > 0 && figure(percent(value), label);
   const counted = ({ text, limit }: Figure, label: string): Markup =>
     limit === "" ? figure(text, label) : figure(text, html`<a href="#searches" title="${label}${limit}">${label}*</a>`);
+  const where = subjectNameOf({ suites }) === null ? "" : " under test";
   const effort = isVerification({ suites })
     ? [figure(formatCount(statesOf(suites)), "states")]
     : [counted(simulatedTimeOf(suites), "simulated"), counted(faultCountOf(suites), "faults injected")];
@@ -104,8 +106,8 @@ function renderFigures({ suites }: CampaignResult, totals: Totals): Markup {
     ...effort,
     share(totals.situations, "of situations"),
     share(totals.properties, "of properties can fail"),
-    share(totals.rules, "of rules"),
-    share(totals.lines, "of lines"),
+    share(totals.rules, `of rules${where}`),
+    share(totals.lines, `of lines${where}`),
   ]}</dl>`;
 }
 
@@ -137,7 +139,7 @@ export function suitesSection(
   const hasCurves = growths.some((growth) => growth !== null);
   const row = (suite: SuiteResult, i: number): Markup => {
     const { word, tone } = VERDICTS[suite.verdict];
-    const shares = suiteTotals(suite);
+    const shares = suiteTotals(subjectOfSuite(suite));
     const growth = growths[i] ?? null;
     const curve =
       growth !== null &&
@@ -145,7 +147,7 @@ export function suitesSection(
     const sizes = suite.verification
       ? html`<td class="number">${formatCount(statesOf([suite]))}</td>`
       : html`<td class="number wide">${formatCount(suite.corpus)}</td><td class="number wide">${shortNumber(suite.events)}</td>`;
-    return html`<tr><th scope="row">${truncate(suite.suite)}</th><td>${renderBadge(word.toLowerCase(), tone)}</td>
+    return html`<tr><th scope="row">${truncate(labelOf(suite))}</th><td>${renderBadge(word.toLowerCase(), tone)}</td>
 <td class="number">${formatCount(runCountOf([suite]))}</td>${sizes}
 ${measures.map((measure) => html`<td>${renderShare(shares[measure])}</td>`)}${hasCurves && html`<td class="wide">${curve}</td>`}</tr>`;
   };
