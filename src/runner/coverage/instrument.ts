@@ -3,10 +3,16 @@ import { COUNTERS_GLOBAL } from "../../instrumentation/counters.ts";
 import { applyInsertions, sourceMapComment } from "../../instrumentation/insertions.ts";
 import { sourceMapOf } from "../../instrumentation/source-map.ts";
 import { parseSource, type SyntaxTree } from "../../instrumentation/syntax.ts";
+import { cachedText } from "./model-cache.ts";
 import { type Probes, placeProbes } from "./probes.ts";
 import { hashSource, type SourceFile } from "./sources.ts";
 
 const GETTER = "$seatrialHits";
+/**
+ * The models are mostly interpreted, so a call for each hit would make them half as slow again. `void` keeps the
+ * parenthesis from continuing a statement that lacks its semicolon.
+ */
+const INLINED_GETTER = `void(${GETTER}Array??${GETTER}())`;
 
 /**
  * Returns the source with coverage counters inserted. It stays in the same language, and every token stays on its line.
@@ -17,9 +23,14 @@ const GETTER = "$seatrialHits";
  * @throws SyntaxError that names the file
  */
 export function instrumentForCoverage(file: SourceFile, source: string): string {
+  if (file.origin === "project") return instrument(file, source);
+  return cachedText(["code", file.path, source], () => instrument(file, source));
+}
+
+function instrument(file: SourceFile, source: string): string {
   const probes = probesOf(file, source);
   if (probes.counters === 0) return source;
-  const layout = JSON.stringify(JSON.stringify(layoutOf(file, source, probes)));
+  const layout = JSON.stringify(JSON.stringify(layoutWith(file, source, probes)));
   // Both declarations are hoisted: in a cycle of imports, a function may be called before its module is evaluated.
   const counters = `${GETTER}Array ??= ${COUNTERS_GLOBAL}(${layout}, ${probes.counters + 1})`;
   const getter = `\n;var ${GETTER}Array; function ${GETTER}() { return ${counters}; }\n`;
@@ -37,7 +48,13 @@ export function instrumentForCoverage(file: SourceFile, source: string): string 
  *
  * @throws SyntaxError that names the file
  */
-export function layoutOf(file: SourceFile, source: string, probes: Probes = probesOf(file, source)): FileCoverage {
+export function layoutOf(file: SourceFile, source: string): FileCoverage {
+  const compute = () => layoutWith(file, source, probesOf(file, source));
+  if (file.origin === "project") return compute();
+  return JSON.parse(cachedText(["layout", file.path, source], () => JSON.stringify(compute())));
+}
+
+function layoutWith(file: SourceFile, source: string, probes: Probes): FileCoverage {
   return { origin: file.origin, path: file.path, sourceHash: hashSource(source), ...probes.layout };
 }
 
@@ -56,7 +73,7 @@ export function analyzeSource({ origin, path }: SourceFile, source: string) {
     const tree = parseSource(path, source);
     const ignoredLines = ignoredLinesOf(source, tree);
     const probes = placeProbes(tree.program, {
-      counters: `${GETTER}()`,
+      counters: origin === "seatrial" ? INLINED_GETTER : `${GETTER}()`,
       countsModuleLevel: origin === "project",
       ignoredLines,
     });

@@ -12,7 +12,7 @@ import { isCheckout, preloadEntry, prepareImport, putDirectImportsFirst } from "
 const PRODUCTS = new URL(`../../entries/products.${isCheckout ? "ts" : "js"}`, import.meta.url).href;
 
 const measures = workerData.coverage !== undefined;
-if (!measures) useCompileCache();
+useCompileCache(measures ? "node-coverage" : "node");
 // Every module that is loaded after the first hooks passes through their thread. So a worker loads as much as it can
 // before that, and a built-in suite needs no hooks at all until one of its models is edited.
 if (measures) {

@@ -1,8 +1,8 @@
-import { createHash } from "node:crypto";
-import { readdirSync, readFileSync } from "node:fs";
-import { extname, join } from "node:path";
-import { fileURLToPath } from "node:url";
+import { join } from "node:path";
 import { cacheDirectory } from "../../../../os/cache-directory.ts";
+import { cacheKeyFor } from "../../../../os/cache-key.ts";
+
+export { SOURCE_EXTENSION } from "../../../../os/cache-key.ts";
 
 /**
  * The name of the cache folder for the code that is compiled for the sandbox. Coverage reports and users' coverage
@@ -15,31 +15,8 @@ export function bundleDirectory(): string {
   return cacheDirectory(BUNDLE_FOLDER_NAME);
 }
 
-/**
- * The extension of seatrial's own source files: they are TypeScript in a checkout, and JavaScript in the published
- * package.
- */
-export const SOURCE_EXTENSION = extname(import.meta.url);
-
-function hashOf(parts: readonly string[]): string {
-  const hash = createHash("sha256");
-  for (const part of parts) hash.update(`${part.length}:`).update(part);
-  return hash.digest("hex").slice(0, 24);
-}
-
-/**
- * Returns a function that computes the path of a cached file. The path is derived from that function's inputs, and from
- * seatrial's source files in `folders`.
- */
+/** Returns a function that computes the path of a cached file; see {@link cacheKeyFor}. */
 export function cacheFor(...folders: readonly URL[]): (...inputs: readonly string[]) => string {
-  let sourceHash: string | undefined;
-  const sourcesIn = (folder: string) =>
-    readdirSync(folder, { recursive: true, encoding: "utf8" })
-      .filter((file) => file.endsWith(SOURCE_EXTENSION) && !file.includes(".test."))
-      .sort()
-      .map((file) => readFileSync(folder + file, "utf8"));
-  return (...inputs) => {
-    sourceHash ??= hashOf(folders.flatMap((folder) => sourcesIn(fileURLToPath(folder))));
-    return join(bundleDirectory(), hashOf([sourceHash, ...inputs]));
-  };
+  const keyOf = cacheKeyFor(...folders);
+  return (...inputs) => join(bundleDirectory(), keyOf(...inputs));
 }
