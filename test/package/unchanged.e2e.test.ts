@@ -13,7 +13,7 @@ const oneLine = (text: string) => text.replaceAll(/\s+/g, " ");
 test("an installed package names the cause, and its step lets the job pass", async () => {
   const project = await InstalledProject.create();
   // The seed must give a known finding that exactly one run shows.
-  const job = "run scheduler --component scheduler --runs 1 --seed 3 --no-shrink --workers 1".split(" ");
+  const job = "run scheduler --component scheduler --runs 1 --seed 3 --no-corpus --no-shrink --workers 1".split(" ");
   const lastRun = () => JSON.parse(project.read("reports/last-run.json")) as CampaignResult;
   // Without its known finding, a bug of Kubernetes stands for one that nobody has seen yet.
   expect(project.seatrial(job).status).toBe(0);
@@ -81,7 +81,6 @@ test("a clone names the cause only while it has the code that was cloned", () =>
   clone.remove();
   origin.git("clone", "--quiet", ".", clone.top);
   const report = ({ top }: Repository, more: readonly string[] = [], env = {}) => {
-    const job = "run raft --seed 1 --no-corpus --no-shrink --bail --workers 1".split(" ");
     const { status, stdout, stderr } = runAsUser(top, process.execPath, ["src/cli/seatrial.mjs", ...job, ...more], env);
     expect(status, stderr).toBe(1);
     return oneLine(stdout);

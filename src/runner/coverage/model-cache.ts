@@ -6,11 +6,9 @@ import { cacheKeyFor } from "../../os/cache-key.ts";
 
 const keyOf = cacheKeyFor(new URL("./", import.meta.url), new URL("../../instrumentation/", import.meta.url));
 
-let directory: string | null | undefined;
-
 /** Returns the text that `compute` returns. It may depend only on `inputs`, and on the code that instruments sources. */
 export function cachedText(inputs: readonly string[], compute: () => string): string {
-  if (directory === undefined) directory = lastingCacheDirectory("coverage");
+  const directory = lastingCacheDirectory("coverage");
   if (directory === null) return compute();
   const entry = join(directory, keyOf(...inputs));
   try {

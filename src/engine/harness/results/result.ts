@@ -6,9 +6,9 @@ import { SearchFiguresSchema } from "../campaign/search-figures.ts";
 import { AttemptAddressSchema, SearchRowSchema } from "../campaign/search-rows.ts";
 import { FindingEvidence } from "../edits/known-findings.ts";
 import { ClientTallySchema } from "../suite/client-tally.ts";
+import { CoverageSubjectSchema } from "../suite/coverage-subject.ts";
 import { ChangeSchema } from "./change.ts";
 import { FileCoverageSchema } from "./code-coverage.ts";
-import { CoverageSubjectSchema } from "./coverage-subject.ts";
 import { RELEASED_FIELDS } from "./released-fields.ts";
 
 const Count = Schema.Int;

@@ -4,7 +4,7 @@ import type { Remark } from "../../checkers/remarks.ts";
 import type { Narrator } from "../../narration/narrator.ts";
 import type { OverviewRecorder } from "../../narration/overview.ts";
 import type { Fault } from "../../simulator/faults.ts";
-import type { CoverageSubject } from "../results/coverage-subject.ts";
+import type { CoverageSubject } from "./coverage-subject.ts";
 import type { MissedTimer } from "./missed-timers.ts";
 import type { Profile } from "./profile.ts";
 

@@ -6,7 +6,7 @@ import type { Bounds, Exploration } from "../../explorer/types.ts";
 import type { Screening } from "../../rounds/environment.ts";
 import type { Fault } from "../../simulator/faults.ts";
 import type { ProcessView } from "../../simulator/system.ts";
-import type { CoverageSubject } from "../results/coverage-subject.ts";
+import type { CoverageSubject } from "./coverage-subject.ts";
 import type { Arbitrary } from "./fast-check.ts";
 import type { Profile } from "./profile.ts";
 import type { Operation, Scenario } from "./scenario.ts";

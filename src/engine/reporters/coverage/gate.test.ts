@@ -16,7 +16,10 @@ describe("parseThresholds", () => {
 
   test.each([
     ...["", "lines=", "lines", "101", "-1", "0x10", "80,", "lines=8=0"].map((text) => [text, "expected a percentage"]),
-    ["line=80", 'expected one of situations, properties, rules, lines, branches, functions before "=", not "line"'],
+    [
+      "line=80",
+      'expected one of situations, properties, rules, lines, branches, functions, subject-rules, subject-lines, subject-branches, subject-functions before "=", not "line"',
+    ],
     ["\u001b=80", 'not "\\u001b"'],
     ["80,lines=90", "expected one threshold for lines"],
   ])("refuses %j", (text, message) => {

@@ -1,7 +1,7 @@
 /** Divides the coverage of a result into that of the code under test (the subject), and that of other code. */
 import type { FileCoverage } from "../../harness/results/code-coverage.ts";
-import { hasPath, hasRule } from "../../harness/results/coverage-subject.ts";
 import type { CampaignResult, SuiteResult } from "../../harness/results/result.ts";
+import { hasPath, hasRule } from "../../harness/suite/coverage-subject.ts";
 import { joinNames } from "../../narration/text.ts";
 
 type Suites = readonly SuiteResult[];

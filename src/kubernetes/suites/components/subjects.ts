@@ -1,5 +1,5 @@
 /** The code that the runs of each component test. Coverage reports lead with it. */
-import type { CoverageSubject } from "../../../engine/harness/results/coverage-subject.ts";
+import type { CoverageSubject } from "../../../engine/harness/suite/coverage-subject.ts";
 
 type Code = Omit<CoverageSubject, "name">;
 

@@ -1,0 +1,140 @@
+import { describe, expect, test } from "vitest";
+import { sampleCampaign, sampleFile, sampleSuite, sampleTable } from "../../../../test/sample-coverage.ts";
+import { NO_COLORS } from "../colors.ts";
+import { codeGapsOf, renderGap } from "./code-gaps.ts";
+import { coverageFailures, needsCodeCoverage, parseThresholds } from "./gate.ts";
+import { renderCoverageMarkdown } from "./markdown.ts";
+import { renderCoverageSummary } from "./summary.ts";
+
+const SOURCE = `export function bind(pod, kind) {
+  if (pod.isGone) {
+    // A comment.
+    forget(pod);
+    return null;
+  }
+  if (pod.isBound) return pod;
+  switch (kind) {
+    case "first":
+    case "retry":
+      return pod.node ?? "";
+    default:
+      return unreachable(kind);
+  }
+}
+
+function forget(pod) {
+  pod.isKnown = false;
+}
+`;
+
+const BINDING = sampleFile("models/scheduler/binding.ts", [], {
+  lines: Object.entries({ 2: 9, 4: 0, 5: 0, 7: 9, 8: 9, 11: 9, 13: 0, 18: 0 }).map(([line, hits]) => [+line, hits]),
+  branches: [
+    [2, [0, 9]],
+    [7, [0, 9]],
+    [8, [0, 9, 0]],
+    [11, [9, 0]],
+  ],
+  functions: [
+    [1, "bind", 9],
+    [17, "forget", 0],
+  ],
+});
+const sourceOf = () => SOURCE;
+
+const RULES = { "scheduler/bound": [1, 0, 0], "scheduler/bind-unknown": [], "proxy/synced": [], "proxy/late": [] };
+const SCHEDULER = sampleSuite({
+  suite: "scheduler",
+  subject: { name: "scheduler", paths: ["models/scheduler/"], rules: ["scheduler/"] },
+  coverage: sampleTable(RULES, { rules: Object.keys(RULES) }),
+  code: [sampleFile("models/proxy/sync.ts", [1, ...Array(11).fill(0)]), BINDING],
+});
+const RESULT = sampleCampaign([SCHEDULER]);
+
+test("the summaries lead with the subject, and have the other code below", () => {
+  expect(renderCoverageSummary(RESULT, { paint: NO_COLORS, width: 100, sourceOf })).toMatchInlineSnapshot(`
+    "Coverage          rules        lines    branches
+      scheduler   1/2  50 %    4/8  50 %   4/9  44 %
+      all code    1/4  25 %   5/20  25 %   4/9  44 %
+      rules: the decisions that a model can take, such as granting a vote
+      all code: the code under test and the other models, as --min-coverage lines=… counts them
+
+    Rules never taken: scheduler/bind-unknown
+
+    Largest gaps                        lines    branches   not executed
+      models/scheduler/binding.ts   4/8  50 %   4/9  44 %   4-5, 13-18
+
+    Code that no run executed
+      models/scheduler/binding.ts:4-5: not executed in bind
+             2  if (pod.isGone) {
+        >    4    forget(pod);
+      models/scheduler/binding.ts:7: the condition was never true in bind
+        >    7  if (pod.isBound) return pod;
+      models/scheduler/binding.ts:9: the case never occurred in bind
+        >    9  case "first":
+      and 2 more, which the report and seatrial report --verbose show
+
+    Other code, by its lines: proxy 8 %
+    "
+  `);
+  expect(renderCoverageMarkdown(RESULT, { sourceOf })).toMatch(
+    /\| scheduler \| 50 % \(1\/2\) \| 50 % \(4\/8\).*all code.*\n {4}models\/scheduler\/binding.ts:4-5.*Other code/s,
+  );
+});
+
+describe("the gaps", () => {
+  test("have their function and their condition, and leave out what no scenario can reach", () => {
+    expect(codeGapsOf(RESULT, sourceOf).flatMap((gap) => renderGap(gap, 2, 100))).toMatchInlineSnapshot(`
+      [
+        "models/scheduler/binding.ts:4-5: not executed in bind",
+        "       1  export function bind(pod, kind) {",
+        "       2    if (pod.isGone) {",
+        "  >    4      forget(pod);",
+        "  >    5      return null;",
+        "models/scheduler/binding.ts:7: the condition was never true in bind",
+        "  >    7  if (pod.isBound) return pod;",
+        "models/scheduler/binding.ts:9: the case never occurred in bind",
+        "  >    9  case "first":",
+        "models/scheduler/binding.ts:17-18: forget was never called",
+        "  >   17  function forget(pod) {",
+        "  >   18    pod.isKnown = false;",
+        "models/scheduler/binding.ts:11: a branch was never taken in bind",
+        "  >   11  return pod.node ?? "";",
+      ]
+    `);
+  });
+
+  test("keep their places if the source has changed", () => {
+    const gaps = codeGapsOf(RESULT, () => null).flatMap((gap) => renderGap(gap, 2, 100));
+    expect(gaps).toContain("models/scheduler/binding.ts:4-5: not executed");
+  });
+});
+
+describe("a threshold", () => {
+  const failuresOf = (text: string, result = RESULT) => coverageFailures(result, { thresholds: parseThresholds(text) });
+
+  test("counts the subject only if it says so", () => {
+    expect(failuresOf("subject-lines=50,subject-rules=50")).toEqual([]);
+    expect(failuresOf("lines=50,subject-lines=51")).toEqual([
+      "Coverage of lines in scheduler is 50.0 % (4 of 8), below the threshold of 51 %.",
+      "Coverage of lines is 25.0 % (5 of 20), below the threshold of 50 %.",
+    ]);
+    expect(needsCodeCoverage(parseThresholds("subject-lines=0"))).toBe(true);
+    expect(needsCodeCoverage(parseThresholds("subject-rules=1"))).toBe(false);
+  });
+
+  test("on the subject is not met by the runs of another suite", () => {
+    const subject = { name: "proxy", paths: ["models/proxy/"] };
+    const code = [
+      sampleFile("models/proxy/sync.ts", Array(12).fill(1)),
+      { ...BINDING, lines: BINDING.lines.map(([line]) => [line, 1] as const) },
+    ];
+    const both = sampleCampaign([SCHEDULER, sampleSuite({ suite: "network", subject, code })]);
+    expect(failuresOf("lines=100,subject-lines=60", both)).toEqual([expect.stringContaining("lines in scheduler")]);
+  });
+
+  test("on the subject fails if none of its code was measured", () => {
+    const result = sampleCampaign([{ ...SCHEDULER, code: SCHEDULER.code!.slice(0, 1) }]);
+    expect(failuresOf("subject-lines=1", result)).toEqual([expect.stringContaining("cannot be checked")]);
+  });
+});
