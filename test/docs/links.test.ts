@@ -9,11 +9,16 @@ import { entryPoints } from "./api-reference.ts";
 import { listExports, loadModule } from "./declarations.ts";
 import { deadLinks, deadPackageLinks, packedPaths } from "./links.ts";
 import { codeSpans, listPaths, type Page, parsePage, readPages } from "./markdown.ts";
+import { fileNameOf } from "./shell-blocks.ts";
 
 const read = (path: string) => readFileSync(join(PROJECT_ROOT, path), "utf8");
 const manifest = JSON.parse(read("package.json"));
 const paths = listPaths(PROJECT_ROOT);
 const pages = readPages(PROJECT_ROOT, paths);
+/** The files that the pages tell their readers to create. */
+const created = pages.flatMap(({ blocks }) =>
+  blocks.flatMap((block) => (block.language === "diff" ? [] : (fileNameOf(block) ?? []))),
+);
 const program = createProgram();
 
 /** Applies a check to each inline code span and each line of a code block, and prefixes its results with the page. */
@@ -36,7 +41,9 @@ function missingPaths(code: string): string[] {
   const hasPlaceholder = (path: string) => /[*…{$]|[A-Z]{3,}(?!\w*\.md)/.test(path);
   const isAbsent = (path: string) => !paths.some((other) => `/${other}`.endsWith(`/${path}`));
   const named = /^[\w-][\w./-]*\.(tsx?|mjs)$/.test(code) ? [code] : [];
-  return [...new Set([...rooted, ...named])].filter((path) => !hasPlaceholder(path) && isAbsent(path));
+  return [...new Set([...rooted, ...named])].filter(
+    (path) => !hasPlaceholder(path) && !created.includes(path) && isAbsent(path),
+  );
 }
 
 /** Finds commands and options that the program lacks. Inline code may omit `seatrial`, and may be a bare option. */
