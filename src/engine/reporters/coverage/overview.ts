@@ -130,6 +130,7 @@ function listsOf(result: CampaignResult, gaps: readonly CoverageGap[]): readonly
   const untaken = open.filter(
     (gap) => gap.kind === "rule" && isTested(gap.name) && !taken.has(gap.name) && !auxiliary.includes(gap),
   );
+  const added = gaps.filter(({ change }) => change === "new");
   const unfailing = gaps.filter(({ kind, change }) => kind === "property" && change !== "resolved");
   const required = missed.filter(({ suite, name }) => isRequired(findSuite(result, suite)!, name));
   const namesOf = (some: readonly CoverageGap[]): readonly string[] => [
@@ -144,7 +145,7 @@ function listsOf(result: CampaignResult, gaps: readonly CoverageGap[]): readonly
       label: `Reached only by ${joinNames([...new Set(auxiliary.flatMap(searchesOf))])}, which thresholds do not count`,
       names: namesOf(auxiliary),
     },
-    { label: "New gaps", names: namesOf(gaps.filter(({ change }) => change === "new")) },
+    { label: "New gaps", names: namesOf([...added.filter(({ name }) => isTested(name)), ...added]) },
     ...listOmissions(result),
   ];
 }
