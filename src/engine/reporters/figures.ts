@@ -35,6 +35,11 @@ function partialWorkOf(suites: readonly SuiteResult[]): readonly Work[] {
   return suites.flatMap(workOf).filter(({ isPartial }) => isPartial);
 }
 
+/** Counts the attempts of all searches, and the saved scenarios. */
+export function attemptCountOf(suites: readonly SuiteResult[]): number {
+  return sumBy(suites.flatMap(workOf), ({ runs }) => runs);
+}
+
 /** Returns how many faults all searches of some suites have injected, by kind. */
 export function injectedFaultsOf(suites: readonly SuiteResult[]): Readonly<Record<string, number>> {
   const counts: Record<string, number> = {};

@@ -11,7 +11,13 @@ import type { CoverageGrowth } from "../../../engine/reporters/coverage/growth.t
 import { percent, type Share } from "../../../engine/reporters/coverage/share.ts";
 import { labelOf, subjectNameOf, subjectOfSuite } from "../../../engine/reporters/coverage/subject.ts";
 import { suiteTotals, type Totals } from "../../../engine/reporters/coverage/totals.ts";
-import { type Figure, faultCountOf, searchTableOf, simulatedTimeOf } from "../../../engine/reporters/figures.ts";
+import {
+  attemptCountOf,
+  type Figure,
+  faultCountOf,
+  searchTableOf,
+  simulatedTimeOf,
+} from "../../../engine/reporters/figures.ts";
 import { shortNumber } from "../../../engine/reporters/format.ts";
 import { renderUnexecuted } from "./change.ts";
 import { renderSparkline } from "./curves.ts";
@@ -31,7 +37,7 @@ ${renderFigures(result, totals)}
 ${renderUnexecuted(result)}${renderFirstReason(result)}`;
 }
 
-/** The verdict, with the page's one count of runs. */
+/** The verdict, with the count of runs that the terminal has too. */
 function renderHeading(result: CampaignResult): Content {
   return html`${VERDICTS[result.verdict].word} <small>${truncate(describeVerdict(result), HEADING_LENGTH_MAX)}</small>`;
 }
@@ -98,10 +104,16 @@ function renderFigures({ suites }: CampaignResult, totals: Totals): Markup {
   const share = (value: Share, label: string): Content => value.total > 0 && figure(percent(value), label);
   const counted = ({ text, limit }: Figure, label: string): Markup =>
     limit === "" ? figure(text, label) : figure(text, html`<a href="#searches" title="${label}${limit}">${label}*</a>`);
+  const attempts = attemptCountOf(suites);
   const where = subjectNameOf({ suites }) === null ? "" : " under test";
   const effort = isVerification({ suites })
     ? [figure(formatCount(statesOf(suites)), "states")]
-    : [counted(simulatedTimeOf(suites), "simulated"), counted(faultCountOf(suites), "faults injected")];
+    : [
+        attempts > runCountOf(suites) &&
+          figure(formatCount(attempts), html`<a href="#searches">runs of all searches</a>`),
+        counted(simulatedTimeOf(suites), "simulated"),
+        counted(faultCountOf(suites), "faults injected"),
+      ];
   return html`<dl class="figures">${[
     ...effort,
     share(totals.situations, "of situations"),
