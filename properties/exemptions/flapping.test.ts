@@ -5,7 +5,8 @@ import { writesCease } from "../workloads/writes-cease.ts";
 
 const labels = { app: "web" };
 const set = objectOf("ReplicaSet", "web", { spec: { selector: { matchLabels: labels } } });
-const spec = { scaleTargetRef: { kind: "ReplicaSet", name: "web" } };
+const metrics = [{ type: "Resource", resource: { name: "cpu", target: { type: "Utilization" } } }];
+const spec = { scaleTargetRef: { kind: "ReplicaSet", name: "web" }, metrics };
 
 /** The autoscaler scales down every six seconds, each time this long after the readiness of a pod has changed. */
 function scaledDown(times: number, readySeconds: number, ready = "True", otherPod?: object): ClusterHarness {
@@ -36,8 +37,8 @@ test("and while it keeps removing pods that fail their probes for longer than th
 });
 
 test("and while its pods have unequal requests, which the autoscaler's formula ignores", () => {
-  const other = (cpu: string) =>
-    podOf("b", { owner: set, labels, spec: { containers: [{ name: "main", resources: { requests: { cpu } } }] } });
-  expect(scaledDown(3, 20, "True", other("100m")).pending).toBeNull();
-  expect(scaledDown(3, 20, "True", other("0")).pending).toMatch(/was written/);
+  const other = (requests: object) =>
+    podOf("b", { owner: set, labels, spec: { containers: [{ name: "main", resources: { requests } }] } });
+  expect(scaledDown(3, 20, "True", other({ cpu: "100m" })).pending).toBeNull();
+  expect(scaledDown(3, 20, "True", other({ memory: "1Gi" })).pending).toMatch(/was written/);
 });

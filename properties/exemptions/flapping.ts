@@ -59,7 +59,7 @@ export class Flapping {
       if (desiredReplicas >= currentReplicas || lastScaleTime === (before.status?.lastScaleTime ?? "")) return;
       const target = this.#ledger.get<Deployment>(`${kind.toLowerCase()}s`, key)?.object;
       const pods = target === undefined ? [] : this.#podsOf(target);
-      const isExplained = this.#warmsUp(pods, microsOf(lastScaleTime)) || haveUnequalRequests(pods);
+      const isExplained = this.#warmsUp(pods, microsOf(lastScaleTime)) || haveUnequalRequests(pods, after);
       const count = isExplained ? this.#countOf(root) + 1 : 0;
       this.#streaks.set(root, { count, atUs });
     });
@@ -95,7 +95,11 @@ export class Flapping {
   }
 }
 
-function haveUnequalRequests(pods: readonly Pod[]): boolean {
+/** Whether the autoscaler aims at the utilization of a resource of which the running pods request different amounts. */
+function haveUnequalRequests(pods: readonly Pod[], { spec }: HorizontalPodAutoscaler): boolean {
   const running = pods.filter((pod) => phaseOf(pod) === "Running");
-  return ["cpu", "memory"].some((resource) => new Set(running.map((pod) => requestOf(pod, resource))).size > 1);
+  return (spec.metrics ?? []).some(
+    ({ resource }) =>
+      resource?.target.type === "Utilization" && new Set(running.map((pod) => requestOf(pod, resource.name))).size > 1,
+  );
 }

@@ -11,7 +11,7 @@ test("a broken rule of Raft loses an acknowledged change of a Deployment, and th
   const file = fileURLToPath(new URL("etcd-leader-dies-after-a-change.yaml", import.meta.url));
   const { scenario } = loadScenario([controlPlaneSuite], file);
   const bug = patchedBug(bugNamed(loadCatalogue(), "ST1"));
-  const { outcome, story } = await pool.run("retell", { suite: "control-plane", bug, scenario, selfCheck: false });
+  const { outcome, story } = await pool.run("retell", { suite: "control-plane", bug, scenario });
   const explanation = expect.stringMatching(/^the patch of Deployment default\/web that api-1 acknowledged .* is lost/);
   expect(outcome).toMatchObject({ result: { verdict: { violation: { explanation } } } });
   expect(story.map(({ who, what }) => `${who} ${what}`).join("\n")).toMatch(
