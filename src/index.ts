@@ -64,6 +64,7 @@ export {
   type RaftLogEntry,
   type RaftOption,
   type RaftStatus,
+  type ReplicasConvergeOptions,
   replicasConverge,
   type StatusReader,
 } from "./api/invariants/index.ts";

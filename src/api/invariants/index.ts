@@ -13,4 +13,4 @@ export type {
   RaftStatus,
   StatusReader,
 } from "./raft/status.ts";
-export { replicasConverge } from "./replicas-converge.ts";
+export { type ReplicasConvergeOptions, replicasConverge } from "./replicas-converge.ts";

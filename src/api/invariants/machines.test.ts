@@ -1,8 +1,9 @@
-import { expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import { longTest } from "../../../test/long-cases.ts";
 import { ConditionError } from "../../engine/harness/run/condition-error.ts";
 import { decode } from "../../engine/harness/suite/schema.ts";
 import { simulate } from "../../entries/simulate.ts";
+import { defineMachine } from "../../index.ts";
 import { replayScenario } from "../../runner/tasks/replay.ts";
 import type { Simulation } from "../simulate.ts";
 import { atMostOnce, linearizable, type Model, noLostWrites, replicasConverge } from "./index.ts";
@@ -128,6 +129,44 @@ test("the order of fields, and that in sets and maps, does not matter", () => {
   expect(run([replicasConverge(({ id }) => (id === "a" ? [1, 2] : [2, 1]))], 1)[0]).toContain("a has [1,2], but b");
 });
 
+describe("replicas beside a controller", () => {
+  interface Table {
+    table?: readonly number[];
+  }
+  /** The replica `a` has the table [7]. */
+  function problems(ofB: Table, options: { processes?: string[] }) {
+    const machineWith = (state: Table) => defineMachine({ state });
+    const suite = simulate("roles", {
+      machines: { controller: machineWith({}), a: machineWith({ table: [7] }), b: machineWith(ofB) },
+      faults: [],
+      properties: [replicasConverge(({ state }) => state.table, options)],
+    });
+    return campaign(suite, 1).problems.map((problem) => problem.replace(/^replicas-converge in run 0: .*?: /, ""));
+  }
+  const processes = ["a", "b"];
+
+  test("converge if they are listed", () => {
+    expect(problems({ table: [7] }, { processes })).toEqual([]);
+  });
+
+  test("differ if one has another content, or none", () => {
+    expect(problems({ table: [8] }, { processes })).toEqual(["a has [7], but b has [8]"]);
+    expect(problems({}, { processes })).toEqual(["a has [7], but b has undefined"]);
+  });
+
+  test("if they are not listed, the violation names the option", () => {
+    expect(problems({ table: [7] }, {})).toEqual([
+      "controller has undefined, but a has [7]. If controller is no replica, list the replicas in this property's option processes",
+    ]);
+  });
+
+  test("an unknown id is refused", () => {
+    expect(problems({ table: [7] }, { processes: ["a", "B"] })).toEqual([
+      expect.stringContaining('processes: expected one of controller, a, b, not "B"'),
+    ]);
+  });
+});
+
 test.each<[() => unknown, string]>([
   [() => linearizable(undefined as never, () => null), "expected a model first"],
   [() => linearizable(list, undefined as never), "expected a function that gives the operation"],
@@ -136,6 +175,9 @@ test.each<[() => unknown, string]>([
   [() => noLostWrites(() => 1, undefined as never), "expected a second function"],
   [() => atMostOnce("mails" as never), 'expected a function that lists what has happened, not "mails"'],
   [() => replicasConverge(async () => 1), "is async"],
+  [() => replicasConverge(() => 1, { processes: ["a"] }), "processes: expected a list of two or more different ids"],
+  [() => replicasConverge(() => 1, { processes: ["a", "a"] }), 'different ids, not ["a","a"]'],
+  [() => replicasConverge(() => 1, { processes: "ab" as never }), 'different ids, not "ab"'],
 ])("wrong arguments are refused: %s", (make, message) => {
   expect(make).toThrow(ConditionError);
   expect(make).toThrow(message);

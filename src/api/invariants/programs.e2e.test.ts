@@ -118,6 +118,13 @@ test.each([
   ]);
 });
 
+test("only the listed programs' answers to the probe are compared", async () => {
+  const properties: ProgramSimulation["properties"] = [replicasConverge(undefined, { processes: ["n2", "n3"] })];
+  expect(await problems(5, { nodes: 3, probe: { path: "/broken" }, properties })).toEqual([
+    expect.stringContaining("n2 answers the probe with status 500"),
+  ]);
+});
+
 test("equal answers to the probe converge", async () => {
   const client: ProgramSimulation["client"] = async (client) => {
     if (client.n === 0) for (const host of client.hosts) await client.retry({ method: "PUT", body: "x" }, { host });

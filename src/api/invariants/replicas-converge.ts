@@ -1,8 +1,8 @@
-import type { MachineTypes } from "../../../models/kernel/index.ts";
+import type { MachineTypes, ProcessId } from "../../../models/kernel/index.ts";
 import type { Property } from "../../engine/checkers/property.ts";
 import type { ProgramState } from "../../engine/harness/suite/sandbox.ts";
 import { isProgramConfig } from "../../engine/harness/suite/sandbox.ts";
-import { truncate } from "../../engine/narration/text.ts";
+import { quoteValue, truncate } from "../../engine/narration/text.ts";
 import type { Deferred, NoCall } from "../conditions.ts";
 import { type RunningProcess, runningProcesses } from "../properties.ts";
 import { hasExited } from "./exited.ts";
@@ -16,28 +16,45 @@ export function needsProbe({ monitor }: { readonly monitor: object }): boolean {
   return needingProbe.has(monitor);
 }
 
-/** The content of a replica, or the reason why it is not known yet. */
-type Content = { readonly identity: string; readonly isEmpty: boolean } | { readonly pending: string };
+/** The options of {@link replicasConverge}. */
+export interface ReplicasConvergeOptions extends InvariantOptions {
+  /** The ids of the replicas, if some processes have another role. Defaults to all processes. */
+  readonly processes?: readonly ProcessId[];
+}
+
+/** The content of a replica. */
+interface Content {
+  readonly id: ProcessId;
+  readonly identity: string;
+  readonly isEmpty: boolean;
+  /** Whether the user's function has returned undefined. */
+  readonly isMissing: boolean;
+}
 
 export function replicasConverge<T>(...none: NoCall): Deferred<T>;
 /**
- * A liveness property: after the faults, all running processes have the same content. The order of fields, and of the
+ * A liveness property: after the faults, all running replicas have the same content. The order of fields, and of the
  * entries in a `Map` or a `Set`, does not matter; the order in a list does.
  *
  *     replicasConverge(({ state }) => state.table)
+ *     replicasConverge(({ state }) => state.table, { processes: ["a", "b"] })
+ *
+ * Every process is a replica, unless `processes` lists them. A replica whose content is `undefined` is compared too,
+ * because it may have missed a write.
  *
  * @param contentOf returns the content of one process. Defaults to a program's answer to `probe`, which must have a
  *   status below 500.
  */
 export function replicasConverge<T extends MachineTypes>(
   contentOf?: (node: RunningProcess<T>) => unknown,
-  options?: InvariantOptions,
+  options?: ReplicasConvergeOptions,
 ): Property<T>;
 export function replicasConverge<T extends MachineTypes>(
   contentOf?: (node: RunningProcess<T>) => unknown,
-  options: InvariantOptions = {},
+  options: ReplicasConvergeOptions = {},
 ): Property<T> {
-  const name = nameIn(options, "replicas converge");
+  const name = nameIn(options, "replicas converge", ["processes"]);
+  const ids = checkedIds(name, options.processes);
   const read = contentOf === undefined ? undefined : guardFunction(name, "a function of one node", contentOf);
   const property: Property<T> = {
     id: name,
@@ -46,30 +63,56 @@ export function replicasConverge<T extends MachineTypes>(
     source: "eventual consistency: without new writes and faults, all replicas come to have the same content",
     required: true,
     dependsOn: "state",
-    monitor: (context) => ({
-      pending() {
-        const nodes = runningProcesses(context.processes).filter((node) => !hasExited(node));
-        let first: { readonly id: string; readonly identity: string } | undefined;
-        for (const node of nodes) {
-          const content = read === undefined ? probedContent(name, node) : contentFrom(read(node));
-          if ("pending" in content) return content.pending;
-          if (nodes.length > 1 && !content.isEmpty) context.reach();
-          first ??= { id: node.id, identity: content.identity };
-          if (content.identity === first.identity) continue;
-          const [one, other] = excerpts(first.identity, content.identity);
-          return `${first.id} has ${one}, but ${node.id} has ${other}`;
-        }
-        return null;
-      },
-    }),
+    monitor(context) {
+      const replicas = ids?.map((id) => processNamed(name, id, context.processes)) ?? context.processes;
+      return {
+        pending() {
+          const nodes = runningProcesses(replicas).filter((node) => !hasExited(node));
+          let first: Content | undefined;
+          for (const node of nodes) {
+            const content = read === undefined ? probedContent(name, node) : contentFrom(node.id, read(node));
+            if (typeof content === "string") return content;
+            if (nodes.length > 1 && !content.isEmpty) context.reach();
+            first ??= content;
+            if (content.identity !== first.identity) return describeDifference(first, content, ids !== undefined);
+          }
+          return null;
+        },
+      };
+    },
   };
   if (read === undefined) needingProbe.add(property.monitor);
   return property;
 }
 
-function contentFrom(value: unknown): Content {
+/** Validates the option `processes`. A single replica could never differ from another. */
+function checkedIds(name: string, ids: unknown): readonly ProcessId[] | undefined {
+  if (ids === undefined) return undefined;
+  const areIds = Array.isArray(ids) && ids.every((id) => typeof id === "string");
+  if (areIds && ids.length > 1 && new Set(ids).size === ids.length) return ids;
+  throw propertyMistake(name, `processes: expected a list of two or more different ids, not ${quoteValue(ids)}`);
+}
+
+function processNamed<P extends { readonly id: ProcessId }>(name: string, id: ProcessId, processes: readonly P[]): P {
+  const process = processes.find((one) => one.id === id);
+  if (process !== undefined) return process;
+  const known = processes.map((one) => one.id).join(", ");
+  throw propertyMistake(name, `processes: expected one of ${known}, not ${quoteValue(id)}`);
+}
+
+/** @param areListed whether the user has said that both processes are replicas */
+function describeDifference(one: Content, other: Content, areListed: boolean): string {
+  const textOf = ({ identity, isMissing }: Content) => (isMissing ? "undefined" : identity);
+  const texts = excerpts(textOf(one), textOf(other));
+  const difference = `${one.id} has ${texts[0]}, but ${other.id} has ${texts[1]}`;
+  const doubted = areListed ? undefined : [one, other].find(({ isMissing }) => isMissing);
+  if (doubted === undefined) return difference;
+  return `${difference}. If ${doubted.id} is no replica, list the replicas in this property's option processes`;
+}
+
+function contentFrom(id: ProcessId, value: unknown): Content {
   const identity = identityOf(value);
-  return { identity, isEmpty: isEmpty(JSON.parse(identity)) };
+  return { id, identity, isEmpty: isEmpty(JSON.parse(identity)), isMissing: value === undefined };
 }
 
 /**
@@ -80,16 +123,21 @@ function isEmpty(value: unknown): boolean {
   return typeof value === "object" && value !== null ? Object.values(value).every(isEmpty) : !value;
 }
 
-function probedContent<T extends MachineTypes>(name: string, { id, config, state }: RunningProcess<T>): Content {
+/** Returns the answer of a program to the probe, or the reason why it is not known yet. */
+function probedContent<T extends MachineTypes>(
+  name: string,
+  { id, config, state }: RunningProcess<T>,
+): Content | string {
   if (!isProgramConfig(config))
     throw propertyMistake(name, "only programs answer a probe: give it a function of one node");
   const { seen } = state as ProgramState;
-  if (seen === null) return { pending: `${id} has not answered the probe` };
-  if ("error" in seen) return { pending: `${id} has not answered the probe: ${seen.error}` };
+  if (seen === null) return `${id} has not answered the probe`;
+  if ("error" in seen) return `${id} has not answered the probe: ${seen.error}`;
   const { status } = seen;
-  if (status >= 500) return { pending: `${id} answers the probe with status ${status}: ${truncate(seen.body)}` };
+  if (status >= 500) return `${id} answers the probe with status ${status}: ${truncate(seen.body)}`;
   const body = parsed(seen.body);
-  return { identity: `${identityOf(body)} (status ${status})`, isEmpty: status >= 400 || isEmpty(body) };
+  const identity = `${identityOf(body)} (status ${status})`;
+  return { id, identity, isEmpty: status >= 400 || isEmpty(body), isMissing: false };
 }
 
 function parsed(body: string): unknown {
