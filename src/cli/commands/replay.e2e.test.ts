@@ -76,9 +76,10 @@ describe("a failure of a user's suite", () => {
   });
 
   test("does not load a module outside the project", async () => {
-    writeFileSync(reports.at("outside.yaml"), `suite: counter\nmodule: ../fixtures/suites.ts\n`);
+    writeFileSync(reports.at("outside.mjs"), "throw new Error();");
+    writeFileSync(reports.at("outside.yaml"), "suite: counter\nmodule: outside.mjs\n");
     const { status, stderr } = await inProcess(["replay", reports.at("outside.yaml")]);
-    expect(stderr).toContain("add --suites FILE");
+    expect(stderr).toMatch(/outside.mjs is not loaded, .* add --suites FILE/);
     expect(status).toBe(2);
   });
 

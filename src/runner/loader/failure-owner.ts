@@ -1,13 +1,11 @@
 /** Tells whose failure a file is. Several modules may share a folder of reports, and use the same name for a suite. */
 import { existsSync } from "node:fs";
-import { dirname, resolve } from "node:path";
-import process from "node:process";
 import { decodeVariant } from "../../engine/harness/edits/variant.ts";
 import { placeOfSimulation } from "../../engine/harness/suite/registry.ts";
 import type { AnySuite } from "../../engine/harness/suite/suite.ts";
 import { canonicalPath } from "../../os/files.ts";
 import { readScenarioDocument } from "./document.ts";
-import { folderOfWriting } from "./stored-paths.ts";
+import { placesOfModule } from "./stored-paths.ts";
 import { UsageError } from "./usage-error.ts";
 
 /** The code from which a campaign has a suite. */
@@ -33,13 +31,10 @@ export function ownerOf(file: string, home: SuiteHome): Owner {
   if (typeof suite !== "string") return "own";
   if (suite !== home.suite) return "otherSuite";
   const names = decodeVariant([modules].flat()).modules;
-  const folders =
-    typeof directory === "string"
-      ? [resolve(canonicalPath(dirname(file)), directory)]
-      : [folderOfWriting(file) ?? process.cwd(), process.cwd()];
   const paths = names.map((name) => {
-    const candidates = folders.map((folder) => resolve(folder, name));
-    return canonicalPath(candidates.find(existsSync) ?? candidates.at(-1)!);
+    const places = placesOfModule(name, file, directory);
+    // The field `directory` is exact. Another place could have another module of the same name.
+    return canonicalPath(typeof directory === "string" ? places[0]! : (places.find(existsSync) ?? name));
   });
   const isAmong = (files: readonly string[]) => (path: string) => files.some((one) => canonicalPath(one) === path);
   // A module that is not loaded now may have replaced the built-in suite.

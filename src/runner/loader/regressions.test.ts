@@ -4,8 +4,8 @@ import process from "node:process";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { COUNTER, Reports } from "../../../test/cli.ts";
 import { raftSuite } from "../../raft-suites/raft/suite.ts";
+import { modulesNamedIn } from "./named-modules.ts";
 import { findScenarios, rootForSaving } from "./regressions.ts";
-import { modulesNamedIn } from "./scenarios.ts";
 
 const MODULE = "sim/test/a.mjs";
 const START = process.cwd();
@@ -75,6 +75,12 @@ test("the files of other suites, modules, packages and tools are left alone", ()
   write("scenarios/load/regression-1.yaml", "users: 5");
   write("scenarios/load/regression-2.yaml", "{{ template");
   expect(findFrom("sim")).toEqual({ files: [], dropped: [] });
+});
+
+test("a module beside its scenario is not reported as missing", () => {
+  write("scenarios/other/own.mjs");
+  save("scenarios/other/regression-1.yaml", "own.mjs", "other");
+  expect(findFrom(".")).toEqual({ files: [], dropped: [] });
 });
 
 test("a regression is saved where its module finds it, and leads back to a module below the current directory", () => {

@@ -105,7 +105,7 @@ function filesNear(module: SuiteModule, suite: AnySuite, known: readonly string[
       if (!/\bsuite"?:/.test(readText(file))) continue;
       const scenario = Object(readScenarioDocument(displayPath(file)).value) as Scenario;
       if (typeof scenario.suite !== "string" || !(isInOwnFolder || isSavedRegression({ file, scenario }))) continue;
-      const owner = typeof scenario.module === "string" ? resolve(root, scenario.module) : null;
+      const owner = typeof scenario.module === "string" ? moduleOfScenario(scenario.module, file, root) : null;
       const hasOwner = owner !== null && existsSync(owner);
       const isOwn = hasOwner && realpathSync(owner) === realpathSync(module.file);
       // The packages of a workspace share the folders above them, and may use the same names for their suites.
@@ -119,6 +119,15 @@ function filesNear(module: SuiteModule, suite: AnySuite, known: readonly string[
       }
     }
   return found;
+}
+
+/**
+ * Returns the path of the module that a scenario below the `scenarios` of `root` names. The current directory is not
+ * tried, because it may be another package with a module of the same name.
+ */
+function moduleOfScenario(module: string, file: string, root: string): string {
+  const usual = resolve(root, module);
+  return [usual, resolve(dirname(file), module)].find(existsSync) ?? usual;
 }
 
 function describeOrphan(

@@ -1,5 +1,3 @@
-import { statSync } from "node:fs";
-import { isAbsolute, normalize, resolve } from "node:path";
 import { isObject } from "../../../models/kernel/index.ts";
 import { decodeVariant, sourceOptionOf } from "../../engine/harness/edits/variant.ts";
 import { FAILURE_FORMAT, type Failure, FailureSchema } from "../../engine/harness/results/failure.ts";
@@ -8,12 +6,11 @@ import { failedValidation, type Validated, type ValidationError, validate } from
 import { findContradiction } from "../../engine/harness/suite/script-errors.ts";
 import type { AnySuite } from "../../engine/harness/suite/suite.ts";
 import { didYouMean } from "../../engine/narration/nearest.ts";
-import { displayPath } from "../../os/files.ts";
 import type { SourceDocument } from "./document.ts";
 import { readScenarioDocument } from "./document.ts";
 import { withManifests } from "./manifests.ts";
+import { findModules } from "./named-modules.ts";
 import type { RealOptions } from "./real-components.ts";
-import { folderOfWriting } from "./stored-paths.ts";
 import { unknownSuite } from "./suites.ts";
 import { UsageError } from "./usage-error.ts";
 
@@ -61,19 +58,6 @@ export function loadScenarioOrFailure(
 }
 
 /**
- * Returns the suite modules that a failure or scenario file names. Such files get shared, so for safety they may only
- * name files below the current directory. Any other module needs `--suites`.
- */
-export function modulesNamedIn(file: string): readonly string[] {
-  const { module, modules } = asObject(readScenarioDocument(file).value);
-  const folder = folderOfWriting(file);
-  return [module, modules].flat().flatMap((path) => {
-    const isRelative = folder !== undefined && typeof path === "string" && !isAbsolute(path);
-    return [isRelative && displayPath(resolve(folder, path)), path].find(isProjectFile) ?? [];
-  });
-}
-
-/**
  * Returns the options with which some failure or scenario files must run: the given ones, and those that the files were
  * written with. For safety, a checkout of Kubernetes is never taken from a file.
  *
@@ -106,12 +90,6 @@ export function realOptionsFor(files: readonly string[], given: RealOptions): Re
   return { real: true, kubernetes: given.kubernetes, etcd: given.etcd, compare };
 }
 
-function isProjectFile(path: unknown): path is string {
-  if (typeof path !== "string" || path.includes("\0") || isAbsolute(path) || normalize(path).startsWith(".."))
-    return false;
-  return statSync(path, { throwIfNoEntry: false })?.isFile() === true;
-}
-
 function scenarioIn(suites: readonly AnySuite[], document: SourceDocument, warn: Warn): LoadedScenario {
   const suite = suiteOf(suites, document);
   const scenario = checkScenario(suite, document, [], warn);
@@ -137,11 +115,15 @@ function suiteOf(suites: readonly AnySuite[], document: SourceDocument): AnySuit
   if (!isObject(value))
     document.reject([{ path: [], message: "expected an object with the fields of a scenario or a failure" }]);
   const { suite: name } = asObject(value);
+  const named = suites.find((suite) => suite.name === name);
+  if (named !== undefined) return named;
+  const { errors } = findModules(document);
+  if (errors.length > 0) document.reject(errors);
   const message =
     typeof name === "string"
       ? `${unknownSuite(suites, name)}; if it is a simulation of your own, add --suites FILE`
       : `the name of the suite is missing: expected one of ${suites.map((suite) => suite.name).join(", ")}`;
-  return suites.find((suite) => suite.name === name) ?? document.reject([{ path: ["suite"], message }]);
+  return document.reject([{ path: ["suite"], message }]);
 }
 
 function checkScenario(suite: AnySuite, document: SourceDocument, under: readonly string[], warn: Warn): Scenario {

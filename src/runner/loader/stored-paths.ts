@@ -5,9 +5,24 @@ import { canonicalPath } from "../../os/files.ts";
 import { foldersUpFrom } from "../../os/packages.ts";
 
 /** The folder from which the paths in a file usually count: the one that has its `scenarios` or `reports`. */
-export function folderOfWriting(file: string): string | undefined {
+function folderOfWriting(file: string): string | undefined {
   const folder = foldersUpFrom(dirname(resolve(file))).find((one) => ["scenarios", "reports"].includes(basename(one)));
   return folder && dirname(folder);
+}
+
+/**
+ * Returns the absolute paths at which a module that a file names may be, in the order in which to try them: from the
+ * directory in which the file was written, from the current directory, and beside the file.
+ *
+ * @param directory the field `directory` of a failure file
+ */
+export function placesOfModule(module: string, file: string, directory?: unknown): readonly string[] {
+  const written = directoryOfWriting(file, directory) ?? process.cwd();
+  return [...new Set([written, process.cwd(), dirname(file)].map((folder) => resolve(folder, module)))];
+}
+
+function directoryOfWriting(file: string, directory: unknown): string | undefined {
+  return typeof directory === "string" ? resolve(canonicalPath(dirname(file)), directory) : folderOfWriting(file);
 }
 
 /** Returns the field `directory` of a new failure file, or undefined if the file's path already tells it. */

@@ -6,7 +6,7 @@ import type { TextOptions } from "../../engine/reporters/screen/layout.ts";
 import { isReadAtTerminal } from "../../os/ci.ts";
 import { commandLine, projectPath } from "../failure-files.ts";
 import { readScenarioDocument } from "../loader/document.ts";
-import { modulesNamedIn } from "../loader/scenarios.ts";
+import { findModules } from "../loader/named-modules.ts";
 
 /**
  * Returns the option of a text report that gives a terminal short replay commands. A log keeps those that need no file.
@@ -32,9 +32,10 @@ export function isUnshrunk({ run, shrinkExecutions, shrinkStoppedBy }: Violation
 function isSelfContained(file: string): boolean {
   try {
     if (!existsSync(file)) return false;
-    const { modules, real } = decodeVariant((readScenarioDocument(file).value as { modules?: string[] }).modules ?? []);
+    const document = readScenarioDocument(file);
+    const { real } = decodeVariant((document.value as { modules?: string[] }).modules ?? []);
     const hasOwnSource = real.some(({ checkout, release }) => (checkout ?? release) !== undefined);
-    return !hasOwnSource && modulesNamedIn(file).length === modules.length;
+    return !hasOwnSource && findModules(document).errors.length === 0;
   } catch {
     // `report` may find another file in its place.
     return false;

@@ -5,9 +5,10 @@ import type { AttemptAddress } from "../../engine/harness/campaign/search-rows.t
 import type { AnySuite } from "../../engine/harness/suite/suite.ts";
 import { scenarioDigest } from "../loader/compact.ts";
 import { readScenarioDocument, SourceDocument } from "../loader/document.ts";
+import { modulesNamedIn } from "../loader/named-modules.ts";
 import { loadVariant } from "../loader/patched-suites.ts";
 import { defaultRealSuitesOf, type RealOptions, realComponentsFor } from "../loader/real-components.ts";
-import { loadScenarioOrFailure, modulesNamedIn, realOptionsFor, validateScenario } from "../loader/scenarios.ts";
+import { loadScenarioOrFailure, realOptionsFor, validateScenario } from "../loader/scenarios.ts";
 import { suiteNamed, suitesIn } from "../loader/suites.ts";
 import { UsageError } from "../loader/usage-error.ts";
 import { warn } from "../loader/writing.ts";

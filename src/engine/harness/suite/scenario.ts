@@ -126,7 +126,7 @@ export const scenarioFields = {
   title: optional(Schema.String, "What the scenario shows, in a sentence."),
   module: optional(
     Schema.String,
-    "The file that defines the suite, from the top of the project, if it is not built in.",
+    "The file that defines the suite, if it is not built in. The path counts from the top of the project, or else from this file.",
   ),
   seed: withDefault(
     integer(-2_147_483_648, 4_294_967_295),
