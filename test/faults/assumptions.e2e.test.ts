@@ -134,7 +134,7 @@ test("a scenario cannot break the assumptions", () => {
   const interruptedBy = { kind: "kill", afterEffects: 0 };
   for (const event of [{ kind: "kill" }, { kind: "timer", name: "retry", interruptedBy }]) {
     const result = runScenario(suite, scripted(suite, { allows: ["kill"], events: [{ ...event, process: "writer" }] }));
-    expect([result.faultCounts, result.remarks]).toEqual([{}, [expect.stringContaining("were skipped")]]);
+    expect([result.faultCounts, result.remarks]).toEqual([{}, [expect.stringContaining("assumptions forbid")]]);
   }
   const lost = scripted(suite, { events: [] }, { phases: { chaosMs: 0, stayDown: ["a", "writer"] } });
   expect(suite.contradiction(lost)?.path).toEqual(["phases", "stayDown", 1]);

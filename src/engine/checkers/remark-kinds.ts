@@ -141,10 +141,7 @@ export const REMARKS = {
       `a scenario has its own ${object}, which differs from the simulation's manifests; with \`usesManifests: true\` in place of \`system.objects\`, it follows them`,
     line: (objects) => `A saved scenario differs from the manifests in ${objects}`,
   },
-  "script/skipped-events": {
-    sentence: () => "a script has events that were impossible and were skipped, so it may not test what it once did",
-    line: () => "A scenario has events that are now impossible, so it may not test what it once did",
-  },
+  "script/skipped-events": { line: (events) => `Impossible events are skipped, first at ${events}`, isOfClauses: true },
   "script/no-heal": {
     sentence: () => "a script ends without a heal, so liveness was not checked in it",
     line: () => "A scenario ends before its faults do, so liveness was not checked in it",

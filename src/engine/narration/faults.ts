@@ -79,6 +79,7 @@ function describeNotice(
       return { what: words, weight: notice.isByFault ? WEIGHT.detail : WEIGHT.turn };
     case "pause":
     case "operationMissed":
+    case "eventSkipped":
       return { what: words, weight: WEIGHT.detail };
     case "permanentLoss":
     case undefined:

@@ -41,6 +41,8 @@ export type Notice =
   | { readonly kind: "suiteFault" }
   /** An event of a script needs a fault, such as the loss of a message. */
   | { readonly kind: "scriptFault" }
+  /** An event of a script is impossible. */
+  | { readonly kind: "eventSkipped" }
   /** The fault phase ends. */
   | { readonly kind: "heal" }
   | { readonly kind: "violation"; readonly property: string; readonly explanation: string };

@@ -7,7 +7,7 @@ import {
   variationOf,
   violationToExplain,
 } from "../loader/corpus.ts";
-import { withMissedActions } from "../loader/missed-actions.ts";
+import { withFileOfSkippedEvents, withMissedActions } from "../loader/missed-actions.ts";
 import type { TaskRunner } from "../tasks/tasks.ts";
 
 export interface CorpusRun {
@@ -21,7 +21,8 @@ export interface CorpusRun {
 /** Runs a corpus file. If it is a saved failure that holds now, also runs its variations. */
 export async function runCorpusEntry(pool: TaskRunner, entry: CorpusEntry, selfCheck: boolean): Promise<CorpusRun> {
   const task = { suite: entry.suite.name, scenario: scenarioOfEntry(entry) };
-  const result = withMissedActions(entry, await pool.run("scenario", { ...task, selfCheck }));
+  const own = await pool.run("scenario", { ...task, selfCheck });
+  const result = withFileOfSkippedEvents(entry, withMissedActions(entry, own));
   const property = formerPropertyOf(entry, result);
   if (property !== null || mustCheckInputs(task.scenario, result)) {
     const { failing, variations, result: last } = await pool.run("recheck", { ...task, property, result });

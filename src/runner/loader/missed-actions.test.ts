@@ -1,11 +1,12 @@
 import { writeFileSync } from "node:fs";
 import { afterAll, describe, expect, test } from "vitest";
 import { Reports } from "../../../test/cli.ts";
+import { remarkLinesOfRun } from "../../engine/checkers/remark-lines.ts";
 import { scenarioOf } from "../../engine/harness/campaign/campaign.ts";
 import { runScenario } from "../../engine/harness/run/run.ts";
 import type { AnySuite } from "../../engine/harness/suite/suite.ts";
 import { raftSuite } from "../../raft-suites/raft/suite.ts";
-import { withMissedActions } from "./missed-actions.ts";
+import { withFileOfSkippedEvents, withMissedActions } from "./missed-actions.ts";
 import { loadScenario, unknownRules } from "./scenarios.ts";
 
 const files = new Reports();
@@ -79,4 +80,13 @@ describe("a scenario whose action does not happen", () => {
     const result = resultOf(cutOff("effect: note, detail: election/won"));
     expect([result.verdict.kind, result.missed, result.remarks]).toEqual(["holds", undefined, undefined]);
   });
+});
+
+test("a campaign names the file whose script has skipped an event", () => {
+  const entry = load("schedule: { kind: script, events: [{ kind: restart, process: m1 }] }", "old.yaml");
+  const result = withFileOfSkippedEvents(entry, runScenario(entry.suite, entry.scenario));
+  expect(result.remarks).toEqual(["in old, a script skips events[0] (restart m1), because the process is not down"]);
+  expect(remarkLinesOfRun(entry.suite, result)).toEqual([
+    "Impossible events are skipped, first at old, events[0] (restart m1).",
+  ]);
 });

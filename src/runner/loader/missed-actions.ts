@@ -1,6 +1,6 @@
 /** Keeps a scenario file from passing silently if its faults or operations do not happen. */
 
-import { remark, withRemarks } from "../../engine/checkers/remarks.ts";
+import { readRemarks, remark, withoutRemarks, withRemarks } from "../../engine/checkers/remarks.ts";
 import type { MissedAction, RunResult } from "../../engine/harness/run/run.ts";
 import type { Scenario } from "../../engine/harness/suite/scenario.ts";
 import { didYouMean } from "../../engine/narration/nearest.ts";
@@ -29,6 +29,15 @@ export function withMissedActions(entry: CorpusEntry | null, result: RunResult):
       verdict: { kind: "unknown", reason: `${text}. If that is intended, set expect.mayMiss: true` },
     };
   return withRemarks(result, [remark("scenario/missed-actions", entryName(entry), text)]);
+}
+
+/** Adds the name of a file to the remark about the skipped events of its script, because a campaign runs many files. */
+export function withFileOfSkippedEvents(entry: CorpusEntry, result: RunResult): RunResult {
+  const skipped = readRemarks(result).find(({ kind }) => kind === "script/skipped-events");
+  if (skipped === undefined) return result;
+  const { kind, subject, sentence } = skipped;
+  const name = entryName(entry);
+  return withRemarks(withoutRemarks(result, kind), [remark(kind, `${name}, ${subject}`, `in ${name}, ${sentence}`)]);
 }
 
 /** Whether a person wrote a scenario, and has not allowed missed actions. seatrial writes whole scenarios as JSON. */

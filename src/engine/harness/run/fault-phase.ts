@@ -1,11 +1,12 @@
 /** The second phase of a run, in which the scenario's faults and operations happen, by their times or by a script. */
 import type { MachineTypes, Micros } from "../../../../models/kernel/index.ts";
 import { type Remark, remark } from "../../checkers/remarks.ts";
+import { pluralize } from "../../narration/numbers.ts";
 import type { Agenda } from "../../simulator/agenda.ts";
 import { armFaultPoint, type FaultInjector } from "../../simulator/faults.ts";
 import type { WorldEvent } from "../../simulator/process.ts";
 import { type Director, IN_FLIGHT_MAX, ScriptedAgenda } from "../../simulator/script/agenda.ts";
-import { ScriptPlayer } from "../../simulator/script/player.ts";
+import { ScriptPlayer, type SkippedEvents } from "../../simulator/script/player.ts";
 import type { Script } from "../../simulator/script/schema.ts";
 import type { World } from "../../simulator/world.ts";
 import type { Scenario } from "../suite/scenario.ts";
@@ -80,8 +81,9 @@ export class FaultPhase<T extends MachineTypes> {
   /** Says what a script has left untested. */
   remarks(monitors: Monitors<T>): readonly Remark[] {
     if (this.#player === null) return [];
+    const { skipped } = this.#player;
     return [
-      ...(this.#player.hasSkipped ? [remark("script/skipped-events")] : []),
+      ...(skipped === null ? [] : [remarkOnSkipped(skipped)]),
       ...(monitors.skipsLiveness() ? [remark("script/no-heal")] : []),
     ];
   }
@@ -100,4 +102,9 @@ export class FaultPhase<T extends MachineTypes> {
     );
     return [...faults, ...operations, ...skipped];
   }
+}
+
+function remarkOnSkipped({ first, reason, count }: SkippedEvents): Remark {
+  const later = count > 1 ? `; it also skips ${pluralize(count - 1, "later event")}` : "";
+  return remark("script/skipped-events", first, `a script skips ${first}, because ${reason}${later}`);
 }

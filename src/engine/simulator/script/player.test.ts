@@ -5,6 +5,7 @@ import { validateScenario } from "../../../runner/loader/scenarios.ts";
 import { renderRegression } from "../../../runner/replay/regression.ts";
 import { storyLines } from "../../../runner/replay/report.ts";
 import { replayScenario } from "../../../runner/tasks/replay.ts";
+import { remarkLinesOfRun } from "../../checkers/remark-lines.ts";
 import { runScenario } from "../../harness/run/run.ts";
 import { recorderOf, type ScriptedScenario, withEditedOperations } from "../../harness/shrinking/shrink-script.ts";
 import type { Scenario } from "../../harness/suite/scenario.ts";
@@ -78,11 +79,38 @@ describe("the events of a script", () => {
     expect(faultCounts).toEqual({ [kind]: 1 });
   });
 
-  test("an impossible event is skipped, with a remark", () => {
-    const remarksOf = (events: object[]) => runScenario(suite, scripted(suite, { events })).remarks;
-    expect(remarksOf([ask, fire])).toBeUndefined();
-    for (const impossible of [fire, restart, deliver(ONE)])
-      expect(remarksOf([impossible, ask])).toEqual([expect.stringContaining("were skipped")]);
+  test.each([
+    [fire, "timer t of a", "the timer is not set"],
+    [restart, "restart a", "the process is not down"],
+    [deliver(ONE), "deliver one from a to b", "no such message is in flight"],
+    [{ kind: "kill", process: "a" }, "kill a", "the script does not allow this fault"],
+  ])("the impossible event %j is skipped, and the remark and the trace name it", (event, name, reason) => {
+    const { result, lines } = traced(suite, scripted(suite, { events: [wait(1), event, ask] }));
+    expect(result.remarks).toEqual([`a script skips events[1] (${name}), because ${reason}`]);
+    expect(lines).toContain(`1.000 ms SKIPPED events[1] (${name}): ${reason}`);
+  });
+
+  test("the remark names the first skipped event and counts the others, and the trace has all", () => {
+    const { result, lines } = traced(suite, scripted(suite, { events: [ask, fire, fire, restart] }));
+    expect(remarkLinesOfRun(suite, result)).toEqual([
+      "Impossible events are skipped, first at events[2] (timer t of a).",
+    ]);
+    expect(result.remarks).toEqual([expect.stringMatching(/; it also skips 1 later event$/)]);
+    expect(lines.flatMap((line) => /SKIPPED (\S+)/.exec(line)?.[1] ?? [])).toEqual(["events[2]", "events[3]"]);
+    expect(runScenario(suite, scripted(suite, { events: [ask, fire] })).remarks).toBeUndefined();
+  });
+
+  test("the trace shows a timer that a message cancels before it can fire", () => {
+    const cancelling = suiteOf(
+      reacting(({ kind }, { id }) => {
+        if (kind === "request") return [send("b", ONE), setTimer("t", 50_000)];
+        if (kind !== "receive") return [];
+        return id === "b" ? [send("a", TWO)] : [{ kind: "cancelTimer", name: "t" }];
+      }),
+    );
+    expect(traced(cancelling, scripted(cancelling, { events: [ask, fire] })).lines).toContainEqual(
+      expect.stringContaining("SKIPPED events[1] (timer t of a): an event that had to come first has cancelled it"),
+    );
   });
 
   test("a message that has changed is found by its kind", () => {

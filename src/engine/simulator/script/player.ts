@@ -2,6 +2,7 @@ import type { Json } from "effect/Schema";
 import { canonicalJson } from "../../../../models/kernel/equality.ts";
 import type { MachineTypes } from "../../../../models/kernel/index.ts";
 import type { Process, Timer } from "../process.ts";
+import { noticeEvent } from "../trace.ts";
 import type { World } from "../world.ts";
 import {
   type Choice,
@@ -12,16 +13,32 @@ import {
   withinAssumptions,
 } from "./agenda.ts";
 import type { Interruption, ScriptEvent } from "./schema.ts";
+import { describeScriptEvent } from "./words.ts";
+
+/** The events of a script that did not happen as listed. */
+export interface SkippedEvents {
+  /** The first of them, such as `events[3] (timer election of a)`. */
+  readonly first: string;
+  /** The reason why the first was skipped. */
+  readonly reason: string;
+  readonly count: number;
+}
+
+const SKIPPED_LINE = noticeEvent({ kind: "eventSkipped" });
+const NOT_ALLOWED = "the script does not allow this fault";
+const NOT_IN_FLIGHT = "no such message is in flight";
 
 /** Chooses the events that a script lists, and skips those that are impossible or not allowed. */
 export class ScriptPlayer<T extends MachineTypes> implements Director<T> {
-  #hasSkipped = false;
+  #skipped: SkippedEvents | null = null;
   readonly #events: readonly ScriptEvent[];
   readonly #workload: readonly object[];
   readonly #isLoop: boolean;
   #at = 0;
   /** The indexes that the present event lists for the choices that are yet to come. */
   #picks: number[] = [];
+  /** The message or timer of the last event. An event that has to come first may still remove it. */
+  #awaited: Pending<T> | null = null;
 
   /** @param isLoop whether to repeat the events for as long as any of them is possible */
   constructor(events: readonly ScriptEvent[], workload: readonly object[], isLoop = false) {
@@ -37,9 +54,8 @@ export class ScriptPlayer<T extends MachineTypes> implements Director<T> {
     return isFair && this.#isLoop ? drawn : listed % count;
   }
 
-  /** Whether an event was impossible when its turn came. */
-  get hasSkipped(): boolean {
-    return this.#hasSkipped;
+  get skipped(): SkippedEvents | null {
+    return this.#skipped;
   }
 
   get isAtEnd(): boolean {
@@ -48,19 +64,45 @@ export class ScriptPlayer<T extends MachineTypes> implements Director<T> {
 
   next(agenda: ScriptedAgenda<T>, world: World<T>): Choice<T> | null {
     const events = this.#events;
+    // A walk records such an event too, because waiting for it lets time pass. So only the trace shows it.
+    if (this.#awaited?.status === "removed")
+      this.#tellSkipped("an event that had to come first has cancelled it", world);
+    this.#awaited = null;
     for (const end = this.#isLoop ? this.#at + events.length : events.length; this.#at < end; ) {
       const event = events[this.#at++ % events.length]!;
       const listed = this.#choiceOf(event, agenda, world);
-      const choice = withinAssumptions(listed, world);
-      if (choice !== listed) this.#hasSkipped = true;
       this.#picks = picksOf(event);
+      if (typeof listed === "string") {
+        this.#skip(listed, world);
+        continue;
+      }
+      const choice = withinAssumptions(listed, world);
+      if (choice !== listed) this.#skip("the failure assumptions forbid its crash now", world);
+      if (choice?.kind === "take" && !this.#isLoop) this.#awaited = choice.pending;
       if (choice !== null && (!this.#isLoop || choice.kind === "take")) return choice;
-      this.#hasSkipped = true;
     }
     return null;
   }
 
-  #choiceOf(event: ScriptEvent, agenda: ScriptedAgenda<T>, world: World<T>): Choice<T> | null {
+  /** Records that the last event was skipped. A loop is expected to have impossible events. */
+  #skip(reason: string, world: World<T>): void {
+    if (this.#isLoop) return;
+    const earlier = this.#skipped ?? { first: this.#nameOf(this.#at - 1, world), reason, count: 0 };
+    this.#skipped = { ...earlier, count: earlier.count + 1 };
+    this.#tellSkipped(reason, world);
+  }
+
+  #tellSkipped(reason: string, world: World<T>): void {
+    const index = this.#at - 1;
+    world.tell(() => `SKIPPED ${this.#nameOf(index, world)}: ${reason}`, SKIPPED_LINE);
+  }
+
+  #nameOf(index: number, world: World<T>): string {
+    return `events[${index}] (${describeScriptEvent(this.#events[index]!, world)})`;
+  }
+
+  /** Returns the choice for an event, or the reason why the event is impossible. */
+  #choiceOf(event: ScriptEvent, agenda: ScriptedAgenda<T>, world: World<T>): Choice<T> | string {
     const { allowed } = agenda;
     const interruption = "interruptedBy" in event ? event.interruptedBy : undefined;
     const crash = interruption === undefined || allowed[interruption.kind] === undefined ? null : crashOf(interruption);
@@ -69,41 +111,44 @@ export class ScriptPlayer<T extends MachineTypes> implements Director<T> {
       case "deliver": {
         const repeatable = allowed.disorder === undefined ? [] : agenda.repeatable;
         const pending = findMessage(event, agenda.messages, repeatable, world);
-        return pending === undefined ? null : { kind: "take", pending, crash };
+        return pending === undefined ? NOT_IN_FLIGHT : { kind: "take", pending, crash };
       }
       case "timer": {
         const pending = agenda.timers.find((one) => one.event.process === process && nameOf(one) === event.name);
-        return pending === undefined ? null : { kind: "take", pending, crash };
+        return pending === undefined ? "the timer is not set" : { kind: "take", pending, crash };
       }
       case "operation": {
         const operation = this.#workload[event.index];
-        return operation ? { kind: "operation", index: event.index, process: targetOf(operation, world), crash } : null;
+        if (operation === undefined) return "the workload has no such operation";
+        return { kind: "operation", index: event.index, process: targetOf(operation, world), crash };
       }
       case "restart":
-        return process?.status === "down" ? { kind: "restart", process, crash } : null;
+        return process?.status === "down" ? { kind: "restart", process, crash } : "the process is not down";
       case "crash":
       case "kill":
-        if (process?.status !== "up" || allowed[event.kind] === undefined) return null;
+        if (allowed[event.kind] === undefined) return NOT_ALLOWED;
+        if (process?.status !== "up") return "the process is not running";
         return {
           kind: "stop",
           process,
           crash: { kind: event.kind, keep: event.keep ?? 0, keepByFile: event.keepByFile },
         };
       case "lose": {
-        if (allowed.loss === undefined) return null;
+        if (allowed.loss === undefined) return NOT_ALLOWED;
         const all = agenda.messages.filter(({ sender }) => sender !== null);
         if (event.from === undefined) return { kind: "lose", messages: all };
         const one = findMessage(event, all, [], world);
-        return one === undefined ? null : { kind: "lose", messages: [one] };
+        return one === undefined ? NOT_IN_FLIGHT : { kind: "lose", messages: [one] };
       }
       case "reset": {
         const peer = world.processes.find(({ id }) => id === event.peer);
-        return allowed.reset && process && peer ? resetOf(process, peer, world) : null;
+        if (allowed.reset === undefined) return NOT_ALLOWED;
+        return (process && peer && resetOf(process, peer, world)) ?? "the processes have no connection";
       }
       case "wait":
         return { kind: "wait", durationUs: Math.round(event.ms * 1000) };
       case "start":
-        return null;
+        return "it is not the first event";
     }
   }
 }

@@ -270,7 +270,7 @@ describe("a script always ends", () => {
   test("with an infinite timer, which never fires", () => {
     const suite = suiteOf(reacting(() => [setTimer("t", Infinity)]));
     const { result, lines } = traced(suite, scripted(suite, { events: [{ kind: "timer", process: "a", name: "t" }] }));
-    expect(result).toMatchObject({ verdict: { kind: "holds" }, remarks: [expect.stringContaining("skipped")] });
+    expect(result).toMatchObject({ verdict: { kind: "holds" }, remarks: [expect.stringContaining("is not set")] });
     expect(lines.filter((line) => line.endsWith("timer t"))).toEqual([]);
   });
 });

@@ -1,9 +1,33 @@
-/** Parts of the trace lines about the faults of a script. */
+/** Parts of the trace lines about the events and faults of a script. */
 import type { Effect, MachineTypes, Micros } from "../../../../models/kernel/index.ts";
 import type { World } from "../world.ts";
+import type { ScriptEvent } from "./schema.ts";
 
 export function msText(us: Micros): string {
   return `${Math.max(0.1, Number((us / 1000).toFixed(1)))} ms`;
+}
+
+/** Returns a few words that identify an event in its script, such as `deliver vote from c to b`. */
+export function describeScriptEvent<T extends MachineTypes>(event: ScriptEvent, { system }: World<T>): string {
+  switch (event.kind) {
+    case "deliver":
+    case "lose":
+      if (event.from === undefined) return event.kind;
+      return `${event.kind} ${system.messageKind(event.message)} from ${event.from} to ${event.to}`;
+    case "timer":
+      return `timer ${event.name} of ${event.process}`;
+    case "operation":
+      return `operation ${event.index}`;
+    case "restart":
+    case "crash":
+    case "kill":
+      return `${event.kind} ${event.process}`;
+    case "reset":
+      return `reset between ${event.process} and ${event.peer}`;
+    case "wait":
+    case "start":
+      return event.kind;
+  }
 }
 
 /** Returns a predicate for an effect, such as `sends vote to b`. */
