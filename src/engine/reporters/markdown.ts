@@ -1,5 +1,5 @@
 import { describeAffected } from "../harness/edits/known-findings.ts";
-import { describeOther, describeOthers, type FailureGroup, groupFailures } from "../harness/results/failure-groups.ts";
+import { describeOther, describeOthers, groupFailures } from "../harness/results/failure-groups.ts";
 import type { CampaignResult, SuiteResult, ViolationRow } from "../harness/results/result.ts";
 import { sentencesOf } from "../harness/results/violation-rows.ts";
 import { isConditionError, isContractError } from "../harness/run/condition-error.ts";
@@ -85,7 +85,11 @@ export function renderMarkdown(given: CampaignResult, { coverage }: MarkdownOpti
     for (const group of groupFailures(suite.violations)) {
       add(RANK.failure, violationPart(group.first, suite));
       add(RANK.story, storyPart(group.first, group.first === first));
-      add(RANK.failure, othersPart(group, suite));
+      add(RANK.failure, group.others.length === 0 ? [] : [text(describeOthers(group))]);
+      for (const row of group.others) {
+        add(RANK.failure, otherPart(row, suite));
+        add(RANK.story, storyPart(row, false).map(inListItem));
+      }
     }
   const recording = describeRecording(result);
   add(RANK.failure, recording === null ? [] : [text(recording)]);
@@ -191,11 +195,29 @@ function differingStepPart({ change }: SuiteResult): string[] {
 }
 
 function violationPart(violation: ViolationRow, suite: SuiteResult, isPreexisting = false): string[] {
-  const { property, explanation, replay, scenarioFile, checkedAt } = violation;
+  const { property, explanation, checkedAt } = violation;
   return [
     `### ${isPreexisting ? "⚠️ Pre-existing:" : "❌"} ${code(propertyNameIn(suite, property))}${checkedAt === undefined ? "" : ` (${code(checkedAt)})`}`,
     "",
     `Violated ${text(describeViolated(violation, suite))}: ${text(explanation)}`,
+    ...detailsOf(violation, isPreexisting),
+  ];
+}
+
+/** Describes a further violation of a group as an item of a list. It has all that a violation with a heading has. */
+function otherPart(row: ViolationRow, suite: SuiteResult): string[] {
+  const place = row.checkedAt === undefined ? "" : ` (${code(row.checkedAt)})`;
+  const lines = ["", `Violated ${text(describeViolated(row, suite))}${place}.`, ...detailsOf(row, false)];
+  return [`- ${text(describeOther(row, propertyNameIn(suite, row.property)))}`, ...lines.map(inListItem)];
+}
+
+function inListItem(line: string): string {
+  return line === "" ? "" : `  ${line}`;
+}
+
+function detailsOf(violation: ViolationRow, isPreexisting: boolean): string[] {
+  const { replay, scenarioFile } = violation;
+  return [
     ...abridge(sentencesOf(violation), REASONS_MAX, "note").flatMap((note) => ["", text(note)]),
     ...(violation.comparison === undefined
       ? []
@@ -205,15 +227,6 @@ function violationPart(violation: ViolationRow, suite: SuiteResult, isPreexistin
     ...(scenarioFile === null ? [] : ["", `Counterexample: ${code(scenarioFile)}`]),
     ...(replay === null ? [] : ["", ...codeBlock([replay])]),
   ];
-}
-
-function othersPart(group: FailureGroup, suite: SuiteResult): string[] {
-  const items = group.others.flatMap((row) => [
-    "",
-    `- ${text(describeOther(row, propertyNameIn(suite, row.property)))}`,
-    ...(row.replay === null ? [] : codeBlock([row.replay]).map((line) => `  ${line}`)),
-  ]);
-  return items.length === 0 ? [] : [text(describeOthers(group)), ...items];
 }
 
 function storyPart({ story = [] }: ViolationRow, isOpen: boolean): string[] {

@@ -42,3 +42,39 @@ test("a report has one heading for a group, and still shows what may be a second
     expect(report).toMatch(/- ends, from track .*track.ts:2.*: wrong ends\n.*replay ends/s);
   expect(renderText(result, NO_COLORS, { verbose: true }).match(/^ {2}✗ \w+/gm)).toEqual(["  ✗ creates", "  ✗ ends"]);
 });
+
+const resultOf = (...violations: ViolationRow[]) => ({ ...SAMPLE, suites: [{ ...SAMPLE_SUITE, violations }] });
+
+const detailed: ViolationRow = {
+  ...creates,
+  scenarioFile: "second.json",
+  replay: "replay second",
+  comparison: "The base holds.",
+  otherRuns: [{ run: 5, explanation: "another explanation", scenarioFile: "third.json" }],
+  story: ["the second story"],
+};
+
+test("Markdown has every line of a violation, also if that is in a group", () => {
+  expect(renderMarkdown(resultOf(creates, detailed)).split(/\n */)).toEqual(
+    expect.arrayContaining([
+      "Also in run 5 (third.json): another explanation",
+      "Counted as new. The base holds.",
+      "Counterexample: `second.json`",
+      "replay second",
+      "the second story",
+    ]),
+  );
+});
+
+test("the screen counts what it leaves out of a group, and --verbose has it", () => {
+  const result = resultOf(creates, detailed);
+  expect(renderText(result)).toContain("… and 1 replay command and 2 notes, which --verbose lists");
+  expect(renderText(result, NO_COLORS, { verbose: true })).toMatch(/third.json.*Counted as new.*replay second/s);
+});
+
+test("the screen counts every violation of a late group", () => {
+  const alone = (count: number) => Array.from({ length: count }, (_, i) => row(`alone${i}`));
+  const group = ["a", "b", "c", "d", "e"].map((name) => row(name, { decidedBy: "job" }));
+  expect(renderText(resultOf(...alone(3), ...group))).toContain("    … and 2 more violations, which --verbose lists");
+  expect(renderText(resultOf(...alone(21), ...group))).toContain("… and 6 more violations, which --verbose lists");
+});

@@ -10,8 +10,9 @@ export interface FailureGroup<Row extends ViolationRow = ViolationRow> {
 }
 
 /**
- * Groups rows of one suite by the component whose decision is their decisive step. One bug of a component mostly violates
- * several properties, in several of its functions. So may two bugs, which is why a report still lists the other rows.
+ * Groups rows of one suite by the component whose decision is their decisive step. One bug of a component usually
+ * violates several properties, in several of its functions. So may two bugs, which is why a report still lists the other
+ * rows.
  */
 export function groupFailures<Row extends ViolationRow>(rows: readonly Row[]): readonly FailureGroup<Row>[] {
   const groups = groupBy(rows, (row) => componentOf(row, rows) ?? String(rows.indexOf(row)));

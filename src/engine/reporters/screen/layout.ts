@@ -2,6 +2,7 @@
 import type { CampaignResult, ViolationRow } from "../../harness/results/result.ts";
 import { pluralize } from "../../narration/numbers.ts";
 import { printable, truncate } from "../../narration/text.ts";
+import { sumBy } from "../../simulator/collections.ts";
 import type { Colors } from "../colors.ts";
 import { wrapText } from "../format.ts";
 
@@ -74,10 +75,20 @@ export class Layout {
     return `  ${mark} ${this.paragraph(text, "    ").trimStart()}`;
   }
 
-  /** Returns the lines of the first items, and one that counts the others. A verbose report has all. */
-  list<Item>(items: readonly Item[], most: number, noun: string, linesOf: (item: Item, i: number) => string[]) {
+  /**
+   * Returns the lines of the first items, and one that counts the others. A verbose report has all.
+   *
+   * @param sizeOf returns how many things an item counts as
+   */
+  list<Item>(
+    items: readonly Item[],
+    most: number,
+    noun: string,
+    linesOf: (item: Item, i: number) => string[],
+    sizeOf: (item: Item) => number = () => 1,
+  ) {
     const shown = this.verbose || items.length <= most + 1 ? items : items.slice(0, most);
-    const more = `  … and ${pluralize(items.length - shown.length, `more ${noun}`)}, which --verbose lists`;
+    const more = `  … and ${pluralize(sumBy(items.slice(shown.length), sizeOf), `more ${noun}`)}, which --verbose lists`;
     return [...shown.flatMap(linesOf), ...(shown.length < items.length ? [more] : [])];
   }
 

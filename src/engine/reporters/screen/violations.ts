@@ -6,7 +6,8 @@ import { describeViolatedBounds } from "../../harness/verdict/verification.ts";
 import { pluralize } from "../../narration/numbers.ts";
 import { propertyNameIn, withoutName, withPropertyNames } from "../../narration/property-names.ts";
 import { citedSourceOf } from "../../narration/sources.ts";
-import { printable, truncate } from "../../narration/text.ts";
+import { joinNames, printable, truncate } from "../../narration/text.ts";
+import { sumBy } from "../../simulator/collections.ts";
 import { describeShrinking, describeViolated, formatSeconds, SHRINKING_STOPPED } from "../format.ts";
 import { describeRecording, filesToRecord } from "../recording.ts";
 import { type Layout, type NextStep, stepLine } from "./layout.ts";
@@ -64,7 +65,7 @@ function replayOf(violation: ViolationRow, { options }: Layout): string | null {
 export function violationSections(result: CampaignResult, layout: Layout, hasNextStep: boolean): string[] {
   const all = violationsOf(result, layout);
   const isOnly = hasNextStep && all.filter(({ isPreexisting }) => !isPreexisting).length === 1;
-  return layout.list(all, VIOLATIONS_MAX, "violation", (found, i) => {
+  const sectionOf = (found: Found, i: number) => {
     const hasStory = layout.verbose || (i < STORIES_MAX && !found.isPreexisting);
     const texts = explanationsOf(found, layout);
     const abridged = texts.slice(0, LATE_MAX.paragraphs).map((text) => truncate(text, LATE_MAX.length));
@@ -76,15 +77,17 @@ export function violationSections(result: CampaignResult, layout: Layout, hasNex
       ...otherLines(found, i < STORIES_MAX ? VIOLATIONS_MAX : LATE_MAX.others, layout),
     ];
     return [lines.join("\n")];
-  });
+  };
+  return layout.list(all, VIOLATIONS_MAX, "violation", sectionOf, ({ others }) => 1 + others.length);
 }
 
 /** Lists the further violations of a group. The first with a new property or line of code also gets its command. */
 function otherLines({ violation: first, others, suite }: Found, most: number, layout: Layout): string[] {
+  if (others.length === 0) return [];
   const keyOf = ({ property, decidedAt }: ViolationRow) => `${property} ${decidedAt}`;
   const isNew = (row: ViolationRow) => [first, ...others].find((one) => keyOf(one) === keyOf(row)) === row;
-  const ordered = others.toSorted((a, b) => Number(isNew(b)) - Number(isNew(a)));
-  const lines = layout.list(ordered, most, "violation", (row) => {
+  const shown = others.toSorted((a, b) => Number(isNew(b)) - Number(isNew(a))).slice(0, most);
+  const lines = shown.flatMap((row) => {
     const text = truncate(describeOther(row, propertyNameIn(suite, row.property)), OTHER_LENGTH_MAX);
     const command = isNew(row) ? replayOf(row, layout) : null;
     return [
@@ -92,7 +95,19 @@ function otherLines({ violation: first, others, suite }: Found, most: number, la
       ...(command === null ? [] : [stepLine({ label: "Replay", command }, "      ")]),
     ];
   });
-  return others.length === 0 ? [] : ["", layout.paragraph(describeOthers({ first, others }), "    "), ...lines];
+  const omitted = describeOmitted({
+    "more violation": others.length - shown.length,
+    "replay command": shown.filter((row) => !isNew(row) && replayOf(row, layout) !== null).length,
+    note: sumBy(shown, (row) => sentencesOf(row).length + Number(row.comparison !== undefined)),
+  });
+  const paragraph = (text: string) => layout.paragraph(text, "    ");
+  return ["", paragraph(describeOthers({ first, others })), ...lines, ...omitted.map(paragraph)];
+}
+
+/** Returns the sentence that counts what a list leaves out, if it leaves out anything. The keys are nouns. */
+function describeOmitted(counts: Readonly<Record<string, number>>): readonly string[] {
+  const parts = Object.entries(counts).flatMap(([noun, count]) => (count === 0 ? [] : pluralize(count, noun)));
+  return parts.length === 0 ? [] : [`… and ${joinNames(parts)}, which --verbose lists`];
 }
 
 /** Returns the section that says how a job can go on despite violations that the user has not caused. */
