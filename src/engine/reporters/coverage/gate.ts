@@ -58,23 +58,38 @@ function unmetThresholds(result: CampaignResult, thresholds: Thresholds): readon
   // Each suite must meet the threshold alone, so that a well-covered subject cannot hide another.
   const ofSubjects = result.suites.flatMap((suite) => {
     const own = { ...result, suites: [subjectOfSuite(suite)], ...(suite.subject && { unusedCode: [] }) };
-    return SUBJECT_MEASURES.flatMap((measure) =>
-      checkThreshold(own, measure, thresholds[`subject-${measure}`], `${measure} in ${printable(labelOf(suite))}`),
-    );
+    return SUBJECT_MEASURES.flatMap((measure) => {
+      const label = `${measure} in ${printable(labelOf(suite))}`;
+      return checkThreshold(own, measure, thresholds[`subject-${measure}`], label, whyNoSubject(suite, measure));
+    });
   });
   return [...ofSubjects, ...MEASURES.flatMap((measure) => checkThreshold(result, measure, thresholds[measure]))];
 }
 
-/** Returns the sentence about an unmet threshold, if there is one. */
+/** Says why the figures of a suite would be those of other code than the code under test. Returns null if they are not. */
+function whyNoSubject({ subject, tested, code = [] }: SuiteResult, measure: Measure): string | null {
+  if (tested === "real") return "real components are not measured";
+  if (subject !== undefined || tested === "user") return null;
+  // In a user's copy of a built-in suite, the measured files are the user's, but the rules are those of all models.
+  const countsModels = measure === "rules" || code.some(({ origin }) => origin === "seatrial");
+  return countsModels ? "the result does not say which models are under test" : null;
+}
+
+/**
+ * Returns the sentence about an unmet threshold, if there is one.
+ *
+ * @param knownObstacle a reason why it cannot be checked
+ */
 function checkThreshold(
   result: CampaignResult,
   measure: Measure,
   least: number | undefined,
   label: string = measure,
+  knownObstacle: string | null = null,
 ): readonly string[] {
   if (least === undefined) return [];
   const totals = campaignTotals(result);
-  const obstacle = whyUnmeasured(result, totals, measure);
+  const obstacle = knownObstacle ?? whyUnmeasured(result, totals, measure);
   if (obstacle !== null) return [`The threshold of ${least} % for ${label} cannot be checked: ${obstacle}.`];
   const share = totals[measure];
   // The tolerance is for rounding: 64.4 * 250 is a little more than 16,100.

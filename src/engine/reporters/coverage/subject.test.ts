@@ -133,6 +133,25 @@ describe("a threshold", () => {
     expect(failuresOf("lines=100,subject-lines=60", both)).toEqual([expect.stringContaining("lines in scheduler")]);
   });
 
+  const { subject: _, ...unnamed } = SCHEDULER;
+
+  test.each([
+    ["real components", { ...unnamed, tested: "real" }],
+    ["the models in an earlier release", { ...unnamed, tested: "models" }],
+    ["a release that does not say what it has tested", unnamed],
+  ] as const)("on the subject cannot be checked for %s", (_name, suite) => {
+    const unchecked = expect.stringContaining("cannot be checked");
+    expect(failuresOf("subject-lines=1,subject-rules=1", sampleCampaign([suite]))).toEqual([unchecked, unchecked]);
+  });
+
+  test("on the subject counts a user's files, but not the rules of the models that the user has copied", () => {
+    const own = { ...unnamed, code: [sampleFile("mine.ts", [1])] };
+    const failuresFor = (tested: "user" | "models") =>
+      failuresOf("subject-lines=100,subject-rules=1", sampleCampaign([{ ...own, tested }]));
+    expect(failuresFor("user")).toEqual([]);
+    expect(failuresFor("models")).toEqual([expect.stringContaining("rules in scheduler cannot be checked")]);
+  });
+
   test("on the subject fails if none of its code was measured", () => {
     const result = sampleCampaign([{ ...SCHEDULER, code: SCHEDULER.code!.slice(0, 1) }]);
     expect(failuresOf("subject-lines=1", result)).toEqual([expect.stringContaining("cannot be checked")]);
