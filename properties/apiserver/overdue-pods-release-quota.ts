@@ -21,6 +21,7 @@ export const overduePodsReleaseQuota: ClusterProperty = {
   id: "apiserver/overdue-pods-release-quota",
   kind: "always",
   components: "cluster",
+  judges: ["resourcequota"],
   summary: "A deleted pod that outstays its grace period stops counting against quotas at their next periodic recount.",
   source: "kubernetes pkg/quota/v1/evaluator/core/pods.go, QuotaV1Pod; kubernetes#52436",
   monitor: eachSession((session) =>

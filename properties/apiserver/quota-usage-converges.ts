@@ -20,6 +20,7 @@ export const quotaUsageConverges: ClusterProperty = {
   id: "apiserver/quota-usage-converges",
   kind: "eventually",
   components: "cluster",
+  judges: ["resourcequota"],
   summary: "The status of each quota has the limits of its spec, and the usage of the objects that exist.",
   source: "kubernetes pkg/controller/resourcequota/resource_quota_controller.go, enqueueAll, syncResourceQuota",
   monitor(context) {

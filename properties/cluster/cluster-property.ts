@@ -3,7 +3,7 @@ import type { Input } from "../../models/kernel/index.ts";
 import type { MemberTypes } from "../../models/store/types.ts";
 import type { MonitorContext, Property } from "../../src/engine/checkers/property.ts";
 import type { ProcessView } from "../../src/engine/simulator/system.ts";
-import type { Components } from "./components.ts";
+import type { ComponentName, Components } from "./components.ts";
 
 /** A property of a cluster: its store, API servers, controllers and nodes. */
 export type ClusterProperty = Property<ClusterTypes> & {
@@ -13,6 +13,11 @@ export type ClusterProperty = Property<ClusterTypes> & {
    * component runs skip it, and a campaign that makes only such runs is undecided.
    */
   readonly components?: Components;
+  /**
+   * @internal If the property needs a whole cluster: the controllers at whose decisions its stories may begin. By
+   * default, a property in `workloads` or `scheduler` judges all of them and the scheduler, and any other none.
+   */
+  readonly judges?: readonly ComponentName[];
 };
 
 /** The context that the monitor of a cluster property receives. */

@@ -19,6 +19,7 @@ export const givenBlocksStayTaken: ClusterProperty = {
   id: "network/given-blocks-stay-taken",
   kind: "always",
   components: "cluster",
+  judges: ["node-ipam"],
   summary: "The block of a node counts as taken, once, if the controller has seen it there or has put it there.",
   source: "kubernetes pkg/controller/nodeipam/ipam/range_allocator.go; kubernetes#21458, #96416",
   monitor: eachSession((session) => {

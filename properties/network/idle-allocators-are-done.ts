@@ -15,6 +15,7 @@ export const idleAllocatorsAreDone: ClusterProperty = {
   id: "network/idle-allocators-are-done",
   kind: "always",
   components: "cluster",
+  judges: ["node-ipam", "service-lb-controller"],
   summary:
     "A node for which no work is planned has a block of pod addresses, and such a service has a load balancer if it needs one.",
   source:

@@ -13,6 +13,7 @@ export const loadBalancersFollowServices: ClusterProperty = {
   id: "network/load-balancers-follow-services",
   kind: "eventually",
   components: "cluster",
+  judges: ["service-lb-controller"],
   summary:
     "A service of type LoadBalancer has an external address and the cleanup finalizer; no other one is held by it.",
   source: "kubernetes staging/src/k8s.io/cloud-provider/controllers/service/controller.go, syncLoadBalancerIfNeeded",

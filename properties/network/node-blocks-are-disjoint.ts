@@ -8,6 +8,7 @@ export const nodeBlocksAreDisjoint: ClusterProperty = {
   id: "network/node-blocks-are-disjoint",
   kind: "always",
   components: "cluster",
+  judges: ["node-ipam"],
   summary: "No two nodes have pod addresses in common.",
   source:
     "kubernetes pkg/controller/nodeipam/ipam/range_allocator.go; kubernetes#21458, #29058, cloud-provider-azure#4556",

@@ -14,6 +14,7 @@ export const nothingIsLeaked: ClusterProperty = {
   id: "network/nothing-is-leaked",
   kind: "eventually",
   components: "cluster",
+  judges: ["node-ipam"],
   summary: "Only the addresses, ports and blocks that something uses are marked as taken.",
   source:
     "kubernetes pkg/registry/core/service/ipallocator/controller/repair.go: a leak is freed at its third sighting; kubernetes#96416",

@@ -18,6 +18,7 @@ export const readyEndpointsAreReadyPods: ClusterProperty = {
   id: "network/ready-endpoints-are-ready-pods",
   kind: "always",
   components: "cluster",
+  judges: ["endpointslice"],
   summary: "An endpoint that is written as ready is a pod of that UID that was ready at that address.",
   source:
     "kubernetes staging/src/k8s.io/endpointslice/utils.go, podToEndpoint, ShouldPodBeInEndpoints; kubernetes#99345, #109414, #78733",

@@ -88,6 +88,19 @@ export interface Waiter {
   readonly waitsFor: string;
 }
 
+/** The parts of processes whose decisions may have violated a property. */
+export interface Suspects {
+  /** Their names, as in {@link Waiter.worker}. */
+  readonly workers: readonly string[];
+  /**
+   * Whether the property judges their decisions. Its story then begins at such a decision, and not at the step of a
+   * server or the timer at which the property has failed.
+   */
+  readonly areJudged: boolean;
+  /** Whether there is a further suspect whose decisions a run does not show, such as a real controller. */
+  readonly hasHidden: boolean;
+}
+
 /** The end of a run in which a liveness property is still pending. */
 export interface Standstill<T extends MachineTypes> {
   readonly explanation: string;
@@ -132,11 +145,8 @@ export interface Narrator<T extends MachineTypes> {
   shownState?(state: T["state"]): unknown;
   /** Returns the components that should act next. Without any, a story says what each process waits for. */
   waiters?(standstill: Standstill<T>): readonly Waiter[];
-  /**
-   * @internal Whether a property judges the decisions of controllers or schedulers. Its story then begins at such a
-   * decision, and not at the step of a server or the timer at which the property has failed.
-   */
-  judgesDecisions?(property: string): boolean;
+  /** @internal Returns the controllers and schedulers whose decisions may have violated a property. */
+  suspectsOf?(property: { readonly id: string }): Suspects;
   /** @internal Returns the objects with which the story and the page of a violation begin. */
   subjects?(scenario: ScenarioParts, explanation: string): readonly Subject[];
 }

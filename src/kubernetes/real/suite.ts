@@ -7,6 +7,7 @@ import type { RealFields } from "../../engine/harness/edits/variant.ts";
 import { pluralize } from "../../engine/narration/numbers.ts";
 import { missingFixRemarks } from "../../programs/sandbox/go/fixes.ts";
 import type { ProgramConfig } from "../../programs/sandbox/node/machine.ts";
+import { ClusterNarrator } from "../cluster/narration/narrator.ts";
 import type { ClusterSuite } from "../suites/shared/suite-base.ts";
 import { programConfig } from "./bridge/program.ts";
 import type { RealBuild } from "./build/index.ts";
@@ -24,6 +25,8 @@ export interface Replacement {
   readonly text: string;
   /** Names the real components in a few words, such as `the scheduler`. */
   readonly subject: string;
+  /** Their names, as in the field `components` of a property. */
+  readonly components: readonly string[];
   machine(this: void, config: ProgramConfig): unknown;
   /** Further properties. */
   readonly properties: readonly ClusterProperty[];
@@ -65,6 +68,7 @@ export function withRealComponents(models: ClusterSuite, build: RealBuild, real:
     ],
     leftOut: skipped.length === 0 ? [] : [`${pluralize(skipped.length, "property", "properties")} of the model`],
     system,
+    narrator: () => new ClusterNarrator(real.components),
     binaries: { [real.binary]: program.hash },
     properties: [...own, ...suite.properties.filter(({ id }) => isFit(id))],
     unfitProperties: real.unfit,

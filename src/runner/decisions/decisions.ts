@@ -1,8 +1,15 @@
 /** Finds the decision of a controller or the scheduler that a violation is about. Pages use it too, in a browser. */
 import type { MachineTypes } from "../../../models/kernel/index.ts";
+import type { Property } from "../../engine/checkers/property.ts";
 import type { Violation } from "../../engine/harness/run/run.ts";
 import type { CausalityTracker, Origin, TracedStep } from "../../engine/narration/causes.ts";
-import { type NarratedLine, type Narrator, type Waiter, WEIGHT } from "../../engine/narration/narrator.ts";
+import {
+  type NarratedLine,
+  type Narrator,
+  type Suspects,
+  type Waiter,
+  WEIGHT,
+} from "../../engine/narration/narrator.ts";
 import { mentionsName } from "../../engine/narration/relevance.ts";
 import { joinNames } from "../../engine/narration/text.ts";
 import { groupBy } from "../../engine/simulator/collections.ts";
@@ -32,6 +39,8 @@ const OTHERS_MAX = 2;
 /** The rules of the API client and of the controller manager, which all components share. */
 const SHARED_RULE = /^(client|controllers\/manager)\//;
 
+const NO_SUSPECTS: Suspects = { workers: [], areJudged: false, hasHidden: false };
+
 /** What the observer of a run knows at its end. */
 export interface Observed {
   readonly narrator: Narrator<MachineTypes>;
@@ -47,11 +56,17 @@ export interface Decisions {
   readonly waiters: readonly Waiter[];
 }
 
-/** @param isPending whether the violation is that of a liveness property */
-export function findDecisions(violation: Violation, isPending: boolean, observed: Observed): Decisions {
+/** @param property the violated property, if the suite has it */
+export function findDecisions(
+  violation: Violation,
+  property: Pick<Property<MachineTypes>, "id" | "kind"> | undefined,
+  observed: Observed,
+): Decisions {
   const { narrator, causes, work } = observed;
-  const finder = new DecisionFinder(violation, causes, work);
-  const isJudged = narrator.judgesDecisions?.(violation.property) === true;
+  const suspects = narrator.suspectsOf?.(property ?? { id: violation.property }) ?? NO_SUSPECTS;
+  const finder = new DecisionFinder(violation, suspects, causes, work);
+  const isJudged = suspects.areJudged;
+  const isPending = property?.kind === "eventually";
   const waiters = isPending ? waitersOf(violation, observed) : [];
   const only = (decisive: Decision | null) => ({ decisive, all: decisive === null ? [] : [decisive], waiters });
   if (waiters.length > 0) {
@@ -61,7 +76,7 @@ export function findDecisions(violation: Violation, isPending: boolean, observed
   if (isPending) return only(isJudged ? finder.ofNamedObjects() : null);
   if (isJudged || violation.evidence["shouldAct"] !== undefined) return only(finder.ofSafety());
   // The story of any other property of these components still shows the decision in whose step it has failed.
-  const part = narrator.judgesDecisions === undefined ? null : decisivePartOf(violation, causes, work);
+  const part = suspects.workers.length === 0 ? null : decisivePartOf(violation, causes, work);
   return only(part?.step.event === violation.event ? finder.ofPart(part) : null);
 }
 
@@ -80,12 +95,14 @@ function waitersOf({ explanation }: Violation, { narrator, causes, work }: Obser
 
 class DecisionFinder {
   readonly #violation: Violation;
+  readonly #suspects: Suspects;
   readonly #causes: CausalityTracker;
   readonly #work: WorkLog;
   readonly #text: string;
 
-  constructor(violation: Violation, causes: CausalityTracker, work: WorkLog) {
+  constructor(violation: Violation, suspects: Suspects, causes: CausalityTracker, work: WorkLog) {
     this.#violation = violation;
+    this.#suspects = suspects;
     this.#causes = causes;
     this.#work = work;
     this.#text = `${violation.explanation} ${JSON.stringify(violation.evidence)}`;
@@ -103,8 +120,10 @@ class DecisionFinder {
     if (!this.#causes.isInStep(atUs)) return this.ofNamedObjects();
     const step = this.#causes.stepOf(event);
     if (step === null) return null;
-    const own = passes.filter(({ process }) => process === step.process.id);
-    if (own.length === 0) return this.#requesterOf(step);
+    if (!passes.some(({ process }) => process === step.process.id)) return this.#requesterOf(step);
+    // A real controller may have acted in the same step as a model.
+    if (this.#suspects.hasHidden) return null;
+    const own = this.#suspectPasses().filter(({ process }) => process === step.process.id);
     const active = own.filter(({ parts }) => parts.at(-1)!.step === step);
     const acting =
       this.#best(active.filter((pass) => this.#isNamed(pass))) ??
@@ -113,21 +132,22 @@ class DecisionFinder {
     return this.#lastAmong(own.filter((pass) => this.#isNamed(pass)));
   }
 
-  /** The last decision about an object that the violation names. */
+  /** The last decision about an object that the violation names. It is unknown if a suspect's decisions are hidden. */
   ofNamedObjects(): Decision | null {
-    return this.#lastAmong(this.#work.passes().filter((pass) => this.#isNamed(pass)));
+    if (this.#suspects.hasHidden) return null;
+    return this.#lastAmong(this.#suspectPasses().filter((pass) => this.#isNamed(pass)));
   }
 
   /** The last decision of a component that should act. */
   ofWaiter({ process, worker, subject }: Waiter): Decision | null {
-    const passes = this.#work.passes().filter((pass) => pass.process === process && pass.worker === worker);
+    const passes = this.#suspectPasses().filter((pass) => pass.process === process && pass.worker === worker);
     const own = passes.filter((pass) => pass.subject === subject);
     return this.#lastAmong(own.length > 0 ? own : passes.filter((pass) => this.#isNamed(pass)));
   }
 
-  /** The decision that has acted in a part of a step, if that part belongs to a controller or the scheduler. */
+  /** The decision that has acted in a part of a step, if that part belongs to a suspect. */
   ofPart(part: StepPart): Decision | null {
-    const pass = this.#work.passes().find(({ parts }) => parts.some((one) => isSamePart(one, part)));
+    const pass = this.#suspectPasses().find(({ parts }) => parts.some((one) => isSamePart(one, part)));
     return pass === undefined ? null : this.#decisionOf(pass, part, false);
   }
 
@@ -138,6 +158,10 @@ class DecisionFinder {
       ({ step: sender, effect }) => this.ofPart({ step: sender, span: this.#work.spanOf(sender, effect!) }) ?? [],
     );
     return decisions.findLast(({ pass }) => this.#isNamed(pass)) ?? decisions.at(-1) ?? null;
+  }
+
+  #suspectPasses(): readonly Pass[] {
+    return this.#work.passes().filter(({ worker }) => this.#suspects.workers.includes(worker));
   }
 
   #lastAmong(all: readonly Pass[]): Decision | null {
@@ -231,10 +255,16 @@ function isOwnRule({ step, effect }: Origin): boolean {
 }
 
 /** The name by which a text mentions the object of a pass, or an object that the pass has written. */
-function nameIn(text: string, { subject, written }: Pass): string | undefined {
+function nameIn(text: string, pass: Pass): string | undefined {
+  return [objectKeyOf(pass), ...pass.written].find((name) => name !== "" && mentionsName(name, text));
+}
+
+/** The key of the object of a pass, or "" if it has none. */
+function objectKeyOf({ subject, isReaction }: Pass): string {
+  // A component reacts to the event of an object, or to something that a phrase describes, such as "its start".
+  if (isReaction) return subject.includes(" ") ? "" : subject;
   // A controller with several kinds of work puts the kind before the key.
-  const key = subject.slice(subject.search(/[^: ]*$/));
-  return [key, ...written].find((name) => name !== "" && mentionsName(name, text));
+  return subject.slice(subject.search(/[^: ]*$/));
 }
 
 /** The part of a subject that is no key of an object: `pods` for `pods:node-1`, and "" for `default/web`. */

@@ -322,6 +322,7 @@ describe.skipIf(CHROMIUM === "")("the page of a run", () => {
     const decision = expect.stringMatching(/replicaset decides about default\/web-\w+: expectations-unmet/);
     expect(await texts(".row[aria-current=true] .text")).toEqual([decision]);
     expect(await texts(".row.violating .text")).toEqual([decision]);
+    expect(await page.textContent("aside .event")).toContain("This is the last decision of replicaset about");
     const rule = expect.stringMatching(/^expectationsMet .*sync.ts:\d+$/);
     expect(await texts(".where button")).toEqual([rule]);
     await page.locator(".row", { hasText: "VIOLATED" }).click();

@@ -113,7 +113,7 @@ export class Explainer {
     const reads = this.#readsOf(property, violation);
     const isPending = property?.kind === "eventually";
     const { causes } = this.#story;
-    const decisions = findDecisions(violation, isPending, { narrator: this.#narrator, causes, work: this.#work });
+    const decisions = findDecisions(violation, property, { narrator: this.#narrator, causes, work: this.#work });
     const { decisive: decision, waiters } = decisions;
     const part = decision?.part ?? (isPending ? null : decisivePartOf(violation, causes, this.#work));
     const lines = this.#linesOf(violation, decisions, part, reads);

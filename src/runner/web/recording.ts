@@ -72,6 +72,8 @@ export interface Recording {
   readonly violating?: readonly number[];
   /** For a missing action: the index of the row about the last decision of the component that should have acted. */
   readonly lastDecision?: number;
+  /** The name of that component. */
+  readonly decidedBy?: string;
   /**
    * The step that produced each trace line (row). Recorded only if the page's script is instrumented to track which
    * statements run.
@@ -188,7 +190,7 @@ class Recorder {
     const { processes } = this.#story.causes;
     const reads = failed && this.#followsState ? fieldsReadBy(failed, processes, virtualUs) : undefined;
     const violation = verdict.kind === "violated" ? verdict.violation : null;
-    const stall = violation && this.#stallOf(violation, failed?.kind === "eventually");
+    const stall = violation && this.#stallOf(violation, failed);
     const decisive = stall ? decisiveStepOf(stall.part, this.work, true) : undefined;
     const storyLines = violation === null ? [] : this.#story.of({ ...violation, reads, decisive });
     const lastDecision = stall ? this.#addRowOf(stall) : undefined;
@@ -214,14 +216,15 @@ class Recorder {
       result,
       violating,
       ...(lastDecision !== undefined && { lastDecision }),
+      ...(stall && { decidedBy: stall.pass.worker }),
       ...(this.#steps === null ? {} : { origins: this.#origins, violationProbes: this.#violationProbes }),
     };
   }
 
   /** The last decision before a missing action. Null for any other violation. */
-  #stallOf(violation: Violation, isPending: boolean): Decision | null {
+  #stallOf(violation: Violation, property: AnySuite["properties"][number] | undefined): Decision | null {
     const observed = { narrator: this.#narrator, causes: this.#story.causes, work: this.work };
-    const { decisive } = findDecisions(violation, isPending, observed);
+    const { decisive } = findDecisions(violation, property, observed);
     return decisive?.isStall ? decisive : null;
   }
 

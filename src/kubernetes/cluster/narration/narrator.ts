@@ -8,6 +8,7 @@ import {
   type NarratedLine,
   type Narrator,
   type Standstill,
+  type Suspects,
   type Waiter,
   WEIGHT,
 } from "../../../engine/narration/narrator.ts";
@@ -18,6 +19,7 @@ import { isRaftMessage, raftInputOf, weightedForCluster } from "../../../raft-su
 import { commandText, narrateComponentStep } from "./components.ts";
 import { aliasesOfKey, delayText, objectLabel, relatedNames } from "./objects.ts";
 import { subjectsOf } from "./subjects.ts";
+import { suspectsOf } from "./suspects.ts";
 import { findWaiters } from "./waiters.ts";
 import { logEntryText, WriteNarrator } from "./writes.ts";
 
@@ -43,7 +45,13 @@ export class ClusterNarrator implements Narrator<ClusterTypes> {
   readonly subjects = subjectsOf;
   readonly #writes = new WriteNarrator();
   readonly #pending = new Map<string, PendingRequest>();
+  readonly #real: readonly string[];
   #sent: Message | null = null;
+
+  /** @param real the components that real programs have replaced */
+  constructor(real: readonly string[] = []) {
+    this.#real = real;
+  }
 
   tell({ what, process, atUs }: TraceEntry<ClusterTypes>): readonly NarratedLine[] {
     if (process === null) return [];
@@ -67,8 +75,8 @@ export class ClusterNarrator implements Narrator<ClusterTypes> {
     return findWaiters(this.#writes.objects, standstill);
   }
 
-  judgesDecisions(property: string): boolean {
-    return /^(workloads|scheduler|network)\//.test(property);
+  suspectsOf(property: { readonly id: string }): Suspects {
+    return suspectsOf(property, this.#real);
   }
 
   #inputLines(id: string, input: Input<ClusterTypes>, before: State, after: State, atUs: number): NarratedLine[] {

@@ -23,6 +23,7 @@ export function realControlPlane(
     kind: "controllerManager",
     binary: "kube-controller-manager",
     subject: `${NAMES.length} controllers`,
+    components: NAMES,
     text: `The controllers ${joinNames(NAMES)} are those of ${build.origin}`,
     machine: (config) => realManager(config, { fixes: build.fixes, applied, isCompared: compares }),
     // The fix of a finding is written in another way for the model, so a run with fixes is not compared.

@@ -43,6 +43,7 @@ export function realSchedulerSuite(build: RealBuild, applied: readonly string[] 
     kind: "scheduler",
     binary: "kube-scheduler",
     subject: "the scheduler",
+    components: ["scheduler"],
     text: `The scheduler is that of ${build.origin}`,
     machine: (config) => realScheduler(config, { fixes: build.fixes, applied, isCompared: false }),
     properties: [],

@@ -96,7 +96,9 @@ export function SidePanel(properties: Properties) {
           <p class="event" aria-live="polite">
             <time>{(row.atUs / 1e6).toFixed(6)} s</time> <b>{actorsText(row)}</b>{" "}
             {isViolation ? <b class="violated">{violationText}</b> : row.what}
-            {place === recording.lastDecision && <b class="violated"> This is its last decision about the object.</b>}
+            {place === recording.lastDecision && (
+              <b class="violated"> This is the last decision of {recording.decidedBy} about the object.</b>
+            )}
           </p>
           <dl class="where">
             {code?.site && <Where title="Rule" site={code.site} location={locationOf(code.site)} onClick={showRule} />}
