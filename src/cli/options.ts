@@ -173,7 +173,7 @@ export const runTimeoutOption = () =>
 export const minCoverageOption = () =>
   new Option(
     "--min-coverage <percents>",
-    "do not pass below these percentages: 80 for lines, or lines=80,branches=70,functions=90,rules=95,situations=100,properties=100; subject-lines=90 and its like count only the code under test",
+    "do not pass below these percentages: 80 for lines, or lines=80,branches=70,functions=90,rules=95,situations=100,properties=100; thresholds such as subject-lines=90 count only the code under test",
   );
 export const baselineOption = () =>
   new Option(

@@ -174,7 +174,7 @@ function addRunSelection(command: Command): void {
     .addOption(
       new Option(
         "--component <name>",
-        "make only component runs, all of this component; of the corpus, run only its named scenarios",
+        "make only component runs, all of this component; of the corpus, run only its named scenarios and earlier failures",
       ).conflicts(["scenario", "searchCorpus"]),
     )
     .addOption(

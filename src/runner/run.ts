@@ -18,7 +18,14 @@ import { campaignResultOf, runSuites, type SuitePlan } from "./campaign/run-suit
 import type { Session } from "./campaign/suite-run.ts";
 import { readCoverageSettings } from "./coverage/settings.ts";
 import { BUILT_IN_NAMES } from "./loader/built-in.ts";
-import { type CorpusEntry, corpusAtPaths, filesAt, isSavedRegression, savedFailures } from "./loader/corpus.ts";
+import {
+  type CorpusEntry,
+  corpusAtPaths,
+  filesAt,
+  isOfComponent,
+  isSavedRegression,
+  savedFailures,
+} from "./loader/corpus.ts";
 import { readScenarioDocument } from "./loader/document.ts";
 import { homeOf, type SuiteHome } from "./loader/failure-owner.ts";
 import { modulesNamedIn } from "./loader/named-modules.ts";
@@ -182,17 +189,20 @@ function withCorpus(
   module: SuiteModule | undefined,
   home: SuiteHome,
 ): SuitePlan {
-  const { runs, shard, profile } = plan;
+  const { runs, shard, profile, component } = plan;
   if (runs > 0 && runs <= shard.index)
     throw new UsageError(
       `--shard ${shard.index + 1}/${shard.of}: ${suite.name} has only ${pluralize(runs, "run")}, none of them in this part`,
     );
   if (shard.index > 0) return { suite, plan, corpus: [], unreadable: [] };
   const stored = options.searchCorpus === undefined ? [] : readSearchCorpus(options.searchCorpus, suite);
-  const scope = { leftOut: [THE_CORPUS, ...otherComponents(plan.component)] };
-  if (options.corpus && plan.component !== undefined) {
-    const own = findScenariosOfComponent(suites, suite, module, plan.component);
-    return { suite, plan, corpus: own.filter((entry) => isFor(options, entry)), unreadable: [], scope };
+  const scope = { leftOut: [THE_CORPUS, ...otherComponents(component)] };
+  if (options.corpus && component !== undefined) {
+    const named = findScenariosOfComponent(suites, suite, module, component);
+    const failures = savedFailures(suites, suite, options.reports, home);
+    const own = [...failures.entries.filter((entry) => isOfComponent(entry, component)), ...named.entries];
+    const unreadable = [...failures.unreadable, ...named.dropped];
+    return { suite, plan, corpus: own.filter((entry) => isFor(options, entry)), unreadable, scope };
   }
   if (!options.corpus || plan.searches !== undefined) return { suite, plan, corpus: stored, unreadable: [], scope };
   const named = findScenarios(suites, suite, module, profile.regressionsOnly || options.manifests !== undefined);

@@ -120,13 +120,20 @@ function describePlans(plans: readonly SuitePlan[], how: string): string {
   const shownSeed = plans.some(({ plan }) => plan.runs > 0) ? `, seed ${seed} (${how})` : "";
   if (plans.length > 2) return `${pluralize(plans.length, "suite")}, profile ${profile.name}${shownSeed}`;
   const suites = plans.map(({ suite, plan, corpus }) => {
-    const noun = plan.searches === undefined ? "generated run" : "run number";
     const only = (plan.searches ?? []).map((search) => `only ${printable(plan.component ?? search)}`);
-    const number = plan.runs === RUNS_UNBOUNDED ? "as many runs as fit into the time" : pluralize(plan.runs, noun);
-    const runs = plan.runs === 0 ? [] : [number, ...only, `profile ${plan.profile.name}`];
+    const runs = plan.runs === 0 ? [] : [describeSize({ suite, plan }), ...only, `profile ${plan.profile.name}`];
     const part = plan.shard.of > 1 ? [`part ${plan.shard.index + 1} of ${plan.shard.of}`] : [];
     const files = corpus.length === 0 ? [] : [pluralize(corpus.length, "corpus file")];
     return `${suite.name} (${[...files, ...runs, ...part].join(", ")})`;
   });
   return suites.join("; ") + shownSeed;
+}
+
+function describeSize({ suite, plan }: Pick<SuitePlan, "suite" | "plan">): string {
+  const { runs, searches, component, profile } = plan;
+  if (runs === RUNS_UNBOUNDED) return "as many runs as fit into the time";
+  if (component !== undefined) return pluralize(runs * suite.componentRuns!.count(profile), "component run");
+  return searches === undefined
+    ? pluralize(runs, "generated run")
+    : `a part of a campaign of ${pluralize(runs, "run")}`;
 }

@@ -171,6 +171,11 @@ export function scenarioOfEntry(entry: CorpusEntry): Scenario {
   return entry.kind === "failure" ? entry.failure.scenario : entry.scenario;
 }
 
+/** Whether the scenario of a file runs this component alone. */
+export function isOfComponent(entry: CorpusEntry, component: string): boolean {
+  return entry.suite.componentRuns?.componentOf?.(scenarioOfEntry(entry)) === component;
+}
+
 /** Returns the name of a scenario or failure file in the corpus, which is its file name without the extension. */
 export function entryName({ file }: Pick<CorpusEntry, "file">): string {
   return basename(file).replace(/\.(ya?ml|json)$/, "");

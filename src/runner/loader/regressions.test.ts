@@ -5,7 +5,7 @@ import { afterEach, beforeEach, expect, test } from "vitest";
 import { COUNTER, Reports } from "../../../test/cli.ts";
 import { raftSuite } from "../../raft-suites/raft/suite.ts";
 import { modulesNamedIn } from "./named-modules.ts";
-import { findScenarios, rootForSaving } from "./regressions.ts";
+import { findScenarios, findScenariosOfComponent, rootForSaving } from "./regressions.ts";
 
 const MODULE = "sim/test/a.mjs";
 const START = process.cwd();
@@ -61,6 +61,14 @@ test.each([
 ])("a regression of %s that belongs to no suite is reported", (module, message) => {
   save("sim/scenarios/former/x.yaml", module, "former");
   expect(findFrom("")).toEqual({ files: [], dropped: [expect.stringContaining(message)] });
+});
+
+test("a campaign of one component reports such a regression too", () => {
+  save("sim/scenarios/former/x.yaml", "test/a.mjs", "former");
+  process.chdir(project.path);
+  const module = { file: project.at(MODULE), names: ["counter"] };
+  const { dropped } = findScenariosOfComponent([COUNTER], COUNTER, module, "any");
+  expect(dropped).toEqual([expect.stringContaining("no longer defines its suite former")]);
 });
 
 test("a file in the folder of another suite is reported", () => {

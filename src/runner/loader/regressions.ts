@@ -8,7 +8,7 @@ import { joinNames } from "../../engine/narration/text.ts";
 import { displayPath, isDirectory } from "../../os/files.ts";
 import { foldersUpFrom, packageRootOf } from "../../os/packages.ts";
 import { BUILT_IN_NAMES } from "./built-in.ts";
-import { isSavedRegression, mayBeRegression, namedScenarioFiles, SCENARIO_FILE } from "./corpus.ts";
+import { isOfComponent, isSavedRegression, mayBeRegression, namedScenarioFiles, SCENARIO_FILE } from "./corpus.ts";
 import { readScenarioDocument, readText } from "./document.ts";
 import { type LoadedScenario, loadScenario } from "./scenarios.ts";
 
@@ -56,7 +56,8 @@ export function findScenarios(
 }
 
 /**
- * Loads the named scenarios and the saved regressions that run one component alone.
+ * Loads the named scenarios and the saved regressions that run one component alone. Also returns the messages of
+ * {@link findScenarios} about the files that it has read.
  *
  * @throws UsageError if a file that names a component is invalid
  */
@@ -65,11 +66,11 @@ export function findScenariosOfComponent(
   suite: AnySuite,
   module: SuiteModule | undefined,
   component: string,
-): readonly LoadedScenario[] {
+): ReturnType<typeof findScenarios> {
   // Validating all other files would take longer than many component runs.
   const mayBeOwn = (file: string) => /\bcomponent["']?\s*:/.test(readText(file));
-  const { entries } = loadScenariosOf(suites, suite, module, mayBeOwn);
-  return entries.filter(({ scenario }) => suite.componentRuns?.componentOf?.(scenario) === component);
+  const { entries, dropped } = loadScenariosOf(suites, suite, module, mayBeOwn);
+  return { entries: entries.filter((entry) => isOfComponent(entry, component)), dropped };
 }
 
 function loadScenariosOf(
