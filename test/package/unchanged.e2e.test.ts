@@ -81,6 +81,7 @@ test("a clone names the cause only while it has the code that was cloned", () =>
   clone.remove();
   origin.git("clone", "--quiet", ".", clone.top);
   const report = ({ top }: Repository, more: readonly string[] = [], env = {}) => {
+    const job = "run raft --seed 1 --no-corpus --no-shrink --bail --workers 1".split(" ");
     const { status, stdout, stderr } = runAsUser(top, process.execPath, ["src/cli/seatrial.mjs", ...job, ...more], env);
     expect(status, stderr).toBe(1);
     return oneLine(stdout);
