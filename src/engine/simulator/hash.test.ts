@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { testProperty } from "../../../test/property.ts";
-import { hashText, hashTexts, RollingHash } from "./hash.ts";
+import { continueHash, hashPiece, hashText, hashTexts, RollingHash } from "./hash.ts";
 
 function digestOf(numbers: readonly number[]): string {
   const hash = new RollingHash();
@@ -64,6 +64,13 @@ describe("RollingHash", () => {
     expect(hash.low).not.toBe(before);
     expect(hash.low).toBe(hash.low >>> 0);
   });
+});
+
+testProperty([fc.oneof(fc.string(), fc.string({ unit: "binary" })), fc.array(fc.integer(), { minLength: 200 })], {
+  seed: 1,
+  numRuns: 40,
+})("a prepared piece of text has the hash of its characters, after any beginning", (text, states) => {
+  expect(states.map(hashPiece(text))).toEqual(states.map((state) => continueHash(state, text)));
 });
 
 describe("hashTexts", () => {

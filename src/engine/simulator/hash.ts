@@ -32,15 +32,47 @@ export class RollingHash {
 
   /** Returns the hash as 16 hexadecimal digits. */
   digest(): string {
-    return hex(finish(this.#a)) + hex(finish(this.#b ^ this.#a));
+    return hex(finishHash(this.#a)) + hex(finishHash(this.#b ^ this.#a));
   }
 }
 
+/** The state of FNV-1a before the first character. */
+export const HASH_START = 0x811c9dc5 | 0;
+const FNV_PRIME = 0x01000193;
+
 /** A hash of 32 bits of a text: FNV-1a, then mixed. */
 export function hashText(text: string): number {
-  let h = 0x811c9dc5;
-  for (let i = 0; i < text.length; i++) h = Math.imul(h ^ text.charCodeAt(i), 0x01000193);
-  return finish(h);
+  return finishHash(continueHash(HASH_START, text));
+}
+
+/** Returns the state of FNV-1a after a further piece of text. */
+export function continueHash(state: number, text: string): number {
+  let h = state | 0;
+  for (let i = 0; i < text.length; i++) h = Math.imul(h ^ text.charCodeAt(i), FNV_PRIME);
+  return h;
+}
+
+/** {@link continueHash} for a fixed text. */
+export type TextHasher = (state: number) => number;
+
+/**
+ * Prepares a piece of text that is hashed many times, after different beginnings.
+ *
+ * An ASCII character changes only the low seven bits of the state, and the higher bits never affect those. So the higher
+ * bits are only multiplied by the prime for each character, and the rest of the result has 128 possible values.
+ */
+export function hashPiece(text: string): TextHasher {
+  let factor = 1;
+  for (let i = 0; i < text.length; i++) {
+    if (text.charCodeAt(i) > 127) return (state) => continueHash(state, text);
+    factor = Math.imul(factor, FNV_PRIME);
+  }
+  const byLowBits = new Map<number, number>();
+  return (state) => {
+    const low = state & 127;
+    if (!byLowBits.has(low)) byLowBits.set(low, continueHash(low, text));
+    return (Math.imul(state - low, factor) + byLowBits.get(low)!) | 0;
+  };
 }
 
 /** A hash of 32 bits of plain data. The order of fields matters. */
@@ -55,7 +87,8 @@ export function hashTexts(texts: Iterable<string>): string {
   return hash.digest();
 }
 
-function finish(value: number): number {
+/** Mixes the bits of a state, and returns them as an unsigned number. */
+export function finishHash(value: number): number {
   let h = value;
   h = Math.imul(h ^ (h >>> 16), 0x85ebca6b);
   h = Math.imul(h ^ (h >>> 13), 0xc2b2ae35);
