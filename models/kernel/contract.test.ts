@@ -192,6 +192,10 @@ describe("difference", () => {
     [new Map(), {}, "x: Map is not Object"],
     [Object.create(null), {}, "x: an object without a class is not Object"],
     [null, {}, "x: null is not {}"],
+    [[1], Object.assign([1], { name: 2 }), "x.name: only in the second"],
+    [[undefined], Object.assign(new Array(1), { name: 2 }), "x.0: only in the first"],
+    [{ a: 1, b: 2 }, { b: 1, a: 2 }, "x.a: 1 is not 2"],
+    [new Set([1]), new Set([2]), "x.0: 1 is not 2"],
     [0, -0, "x: 0 is not 0"],
     [Number.NaN, Number.NaN, null],
   ])("of %o and %o is %o", (left, right, expected) => {

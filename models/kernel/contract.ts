@@ -76,8 +76,47 @@ export function deepFreeze<T>(value: T): T {
  * Describes the first difference between two values, as `path: left is not right`. Returns null if they are equal. Maps
  * and sets are compared in their order, and functions by their source.
  */
-export function difference(left: unknown, right: unknown, path: string): string | null {
-  return differenceBelow(left, right, path, new Map());
+export function difference(left: unknown, right: unknown, path: string, known?: EqualItems): string | null {
+  return isSameTree(left, right, 0, known) ? null : differenceBelow(left, right, path, new Map());
+}
+
+/** Returns how many items of two lists, from `start` on, are known to be equal. */
+export type EqualItems = (left: readonly unknown[], right: readonly unknown[], start: number) => number;
+
+/** {@link isSameTree} gives up at this depth, which ends a cycle. */
+const TREE_DEPTH_MAX = 12;
+
+/** Whether two values are certainly equal. This builds no paths, and knows only lists and object literals. */
+function isSameTree(left: unknown, right: unknown, depth: number, known?: EqualItems): boolean {
+  if (Object.is(left, right)) return true;
+  if (typeof left !== "object" || typeof right !== "object" || left === null || right === null) return false;
+  const prototype = Object.getPrototypeOf(left);
+  if (depth >= TREE_DEPTH_MAX || prototype !== Object.getPrototypeOf(right)) return false;
+  if (Array.isArray(left) && Array.isArray(right)) return isSameList(left, right, depth, known);
+  if (prototype !== Object.prototype) return false;
+  const keys = Object.keys(left);
+  const others = Object.keys(right);
+  if (keys.length !== others.length) return false;
+  for (let i = 0; i < keys.length; i++) {
+    const key = keys[i] as keyof object;
+    if (key !== others[i] || !isSameTree(left[key], right[key], depth + 1, known)) return false;
+  }
+  return true;
+}
+
+function isSameList(left: readonly unknown[], right: readonly unknown[], depth: number, known?: EqualItems): boolean {
+  if (left.length !== right.length || !hasOnlyItems(left) || !hasOnlyItems(right)) return false;
+  for (let i = 0; i < left.length; i++) {
+    const count = known?.(left, right, i) ?? 0;
+    if (count > 0) i += count - 1;
+    else if (!isSameTree(left[i], right[i], depth + 1, known)) return false;
+  }
+  return true;
+}
+
+/** Whether a list certainly has neither holes nor named fields. */
+function hasOnlyItems(list: readonly unknown[]): boolean {
+  return !list.includes(undefined) && Object.values(list).length === list.length;
 }
 
 /** @param open the pairs of objects whose comparison has begun, so that a cycle ends */
