@@ -4,10 +4,11 @@ import type { ClockReading, Input, Machine, MachineTypes, ProcessId, Step } from
 import { didYouMean } from "../engine/narration/nearest.ts";
 import { printable } from "../engine/narration/text.ts";
 import { choosing } from "./contract/choice.ts";
+import type { Chunks } from "./contract/chunk-types.ts";
 import type { GuardedMachine } from "./contract/guard.ts";
 import { referrersIn } from "./contract/objects.ts";
 import { show } from "./contract/places.ts";
-import { DEFINITION, IN_PLACE_STEP, type ProcessIdentity } from "./contract/processes.ts";
+import { chunkedSteps, DEFINITION, IN_PLACE_STEP, type ProcessIdentity } from "./contract/processes.ts";
 import { RETURNS_PROMISE } from "./contract/results.ts";
 import { copyTree } from "./contract/tree-copy.ts";
 import {
@@ -35,6 +36,7 @@ import {
 
 type Types = DefinedTypes<Fields>;
 type Handler = (turn: ProcessTurn<Types>, value: unknown, source: unknown) => unknown;
+type Take = typeof take;
 type Handlers = Handler | Readonly<Record<string, Handler>> | undefined;
 
 const { optional } = Schema;
@@ -82,18 +84,21 @@ export function defineMachine(definition: MachineDefinition<Fields, object>): Ma
   const timerOf = (name: string) => handlerOf(timer, "timer", prefixOf(timer, name));
   const rules: TurnRules = { durable, checkTimer: timerOf };
 
-  function dispatch(take: typeof takeInPlace, state: Fields, input: Input<Types>): Step<Types> {
-    if (input.kind === "receive")
-      return take(rules, state, input, handlerOf(receive, "receive", kindOf(input.message)), input.message, input.from);
+  function dispatch(take: Take, state: Fields, input: Input<Types>, chunks: Chunks | null): Step<Types> {
+    if (input.kind === "receive") {
+      const handler = handlerOf(receive, "receive", kindOf(input.message));
+      return take(rules, state, input, handler, input.message, input.from, chunks);
+    }
     if (input.kind === "request")
-      return take(rules, state, input, handlerOf(request, "request", kindOf(input.body)), input.body, input.id);
+      return take(rules, state, input, handlerOf(request, "request", kindOf(input.body)), input.body, input.id, chunks);
     const { name } = input;
     const key = typeof timer === "function" ? name : String(name).slice(prefixOf(timer, name).length + 1);
-    return take(rules, state, input, timerOf(name), key, undefined);
+    return take(rules, state, input, timerOf(name), key, undefined, chunks);
   }
 
-  const step = (state: Fields, input: Input<Types>) => dispatch(take, state, input);
-  const stepInPlace = (state: Fields, input: Input<Types>) => dispatch(takeInPlace, state, input);
+  const step = (state: Fields, input: Input<Types>) => dispatch(take, state, input, null);
+  chunkedSteps.set(step, (state, input, chunks) => dispatch(take, state, input, chunks));
+  const stepInPlace = (state: Fields, input: Input<Types>) => dispatch(takeInPlace, state, input, null);
   const machine: Machine<Types> = {
     boot(disk, config, clock) {
       const fresh = typeof initial === "function" ? initial(identityWith(config)) : copyValue(initial);
@@ -101,7 +106,7 @@ export function defineMachine(definition: MachineDefinition<Fields, object>): Ma
       for (const field of durable) if (!Object.hasOwn(fresh, field)) refuseField("lists as durable", field, fresh);
       // A function that has called `choose` may give other values at the next start.
       const unwritten = choosing.current?.position ? durable.filter((field) => !Object.hasOwn(disk, field)) : [];
-      return take(rules, { ...fresh, ...copyValue(disk) }, clock, start, undefined, undefined, unwritten);
+      return take(rules, { ...fresh, ...copyValue(disk) }, clock, start, undefined, undefined, null, unwritten);
     },
     step: Object.assign(step, { [DEFINITION]: definition, [IN_PLACE_STEP]: stepInPlace }),
     disk: { empty: {}, write: (disk, record) => ({ ...disk, ...record }), pieces: (record) => [record], syncsAtBoot },
@@ -159,6 +164,7 @@ function handlerOf(handlers: Handlers, part: keyof typeof INPUTS, kind: unknown)
 /**
  * Runs a handler, and puts the write of the durable fields that it has changed before its effects.
  *
+ * @param chunks the chunks in `before`, if the guard calls this machine directly
  * @param unwritten durable fields that are written even without a change
  */
 function take(
@@ -168,14 +174,17 @@ function take(
   handler: Handler,
   value: unknown,
   source: unknown,
+  chunks: Chunks | null,
   unwritten?: readonly string[],
 ): Step<Types> {
   const { durable } = rules;
   // A start refuses the fields that cannot be copied. Later copies only serve to notice changes, and may be faster.
-  const copy = unwritten === undefined ? copyTree : copyValue;
-  const copies = durable.map((field) => copy(before[field]));
+  const copies = durable.map((field) =>
+    unwritten === undefined ? copyTree(before[field], 0, chunks) : copyValue(before[field]),
+  );
   const turn = new ProcessTurn<Types>(clock, { ...before }, rules);
   const result = handler(turn, value, source);
+  chunks?.finish();
   const step = turn.end();
   const { state } = step;
   if (typeof result === "object" && result !== null && result !== state) checkResult(result, state);
@@ -183,7 +192,7 @@ function take(
   let record = ProcessTurn.savedWithDurable(turn);
   for (let i = 0; i < durable.length; i++) {
     const field = durable[i]!;
-    if (equalsCopy(state[field], copies[i]) && !unwritten?.includes(field)) continue;
+    if (equalsCopy(state[field], copies[i], 0, chunks) && !unwritten?.includes(field)) continue;
     record ??= {};
     record[field] = copyValue(state[field]);
   }

@@ -1,10 +1,11 @@
 /** Finds hidden state: records the calls of a run, and repeats them afterwards in another order. */
-import { difference } from "../../../models/kernel/contract.ts";
+import { difference, type EqualItems } from "../../../models/kernel/contract.ts";
 import type { MachineTypes, ProcessId, Step } from "../../../models/kernel/index.ts";
 import { ContractError } from "../../engine/harness/run/condition-error.ts";
 import type { Audit } from "../../engine/simulator/system.ts";
+import { CHUNK_LENGTH, hasCopies, holdsAt } from "./chunk-types.ts";
 import { differenceOf, GuardedMachine, isEndless, Shared, type Subject, sourceError, Thrown } from "./guard.ts";
-import { deepCopy } from "./objects.ts";
+import { copyOrdinary, deepCopy } from "./objects.ts";
 import { type Arguments, contractError, describeCall, type FunctionName } from "./places.ts";
 import { EXTREMES, silently, withOtherValues } from "./traps.ts";
 
@@ -16,9 +17,10 @@ interface Call {
   readonly name: FunctionName;
   readonly given: Arguments;
   readonly outcome: unknown;
-  /** The outcome as it was when the call returned: as a copy, and as JSON, which also shows an opaque state. */
+  /** The outcome as it was when the call returned. */
   readonly copy: unknown;
-  readonly json: string;
+  /** The same as JSON, which also shows an opaque state. Null if the copy has all of the outcome. */
+  readonly json: string | null;
 }
 
 const ADVICE = "A machine must keep all its data in its state, and not in variables outside it";
@@ -32,13 +34,16 @@ export function beginAudit<T extends MachineTypes>(
   const calls: Call[] = [];
   shared.record = (process, name, given, outcome) => {
     if (calls.length >= CALLS_MAX || isEndless(outcome)) return;
-    const copy = outcome instanceof Thrown ? outcome : deepCopy(outcome);
-    calls.push({ process, name, given, outcome, copy, json: jsonOf(outcome) });
+    const whole = outcome instanceof Thrown ? outcome : copyOrdinary(outcome, shared.chunks);
+    const json = whole === null ? jsonOf(outcome) : null;
+    calls.push({ process, name, given, outcome, copy: whole ?? deepCopy(outcome), json });
   };
   const isLive = ({ process, name }: Call) => isStep(name) && guards.get(process)!.isLive;
   const check = (): boolean => {
     const byValue = calls.filter((call) => !isLive(call));
-    for (const call of byValue) {
+    const known = compareEachChunkOnce();
+    const changed = byValue.filter(({ outcome, copy }) => differenceOf(copy, outcome, known) !== null);
+    for (const call of changed) {
       const error = laterChangeOf(call);
       if (error === null) continue;
       if (subject.conditionChecksLeft > 0) throw error;
@@ -46,7 +51,7 @@ export function beginAudit<T extends MachineTypes>(
       subject.conditionChecksLeft = Number.POSITIVE_INFINITY;
       return false;
     }
-    if (!subject.reusesEffects && byValue.some(({ outcome, copy }) => differenceOf(copy, outcome) !== null)) {
+    if (!subject.reusesEffects && changed.length > 0) {
       subject.reusesEffects = true;
       return false;
     }
@@ -74,6 +79,21 @@ export function beginAudit<T extends MachineTypes>(
   };
 }
 
+/** The outcomes of a run share most entries of a long list, and so do their copies. No user's code may run meanwhile. */
+function compareEachChunkOnce(): EqualItems {
+  const equal = new Map<unknown, readonly [copies: unknown[], items: unknown[]]>();
+  return (left, right, start) => {
+    if (start % CHUNK_LENGTH !== 0 || start + CHUNK_LENGTH > left.length) return 0;
+    const pair = equal.get(right[start]);
+    if (pair !== undefined && holdsAt(left, start, pair[0]) && holdsAt(right, start, pair[1])) return CHUNK_LENGTH;
+    const copies = left.slice(start, start + CHUNK_LENGTH);
+    const items = right.slice(start, start + CHUNK_LENGTH);
+    if (difference(copies, items, "") !== null) return 0;
+    equal.set(right[start], [copies, items]);
+    return CHUNK_LENGTH;
+  };
+}
+
 /** Returns an error if a state or a disk has changed since the call returned it, and otherwise null. */
 function laterChangeOf({ process, name, given, outcome, copy }: Call): ContractError | null {
   if (outcome instanceof Thrown || (name !== "disk.write" && !isStep(name))) return null;
@@ -87,7 +107,10 @@ function laterChangeOf({ process, name, given, outcome, copy }: Call): ContractE
 
 function repeat<T extends MachineTypes>(subject: Subject<T>, { process, name, given, copy }: Call): void {
   const guard = new GuardedMachine(subject, process, new Shared());
-  const found = differenceOf(copy, guard.call(name, ...given));
+  const outcome = guard.call(name, ...given);
+  const { chunks } = guard.shared;
+  const known: EqualItems = (copies, list, i) => (chunks && hasCopies(copies, list, i, chunks) ? CHUNK_LENGTH : 0);
+  const found = differenceOf(copy, outcome, known);
   if (found !== null) throw hiddenStateError(describeCall(process, name, given), found, guard.locate(name, given));
 }
 
@@ -100,12 +123,12 @@ function repeatLive<T extends MachineTypes>(subject: Subject<T>, calls: readonly
   for (const extreme of EXTREMES) {
     const guard = new GuardedMachine(subject, calls[0]!.process, new Shared());
     let state: unknown = null;
-    for (const { process, name, given, json } of calls) {
+    for (const { process, name, given, copy, json } of calls) {
       const own: Arguments = name === "step" ? [state, given[1], undefined] : given;
       const { result, uses } = withOtherValues(extreme, () => guard.call(name, ...own));
       if (!(result instanceof Thrown)) state = (result as Step<T>).state;
       else if (name === "boot") state = null;
-      const found = difference(JSON.parse(json), JSON.parse(jsonOf(result)), "result");
+      const found = difference(JSON.parse(json ?? jsonOf(copy)), JSON.parse(jsonOf(result)), "result");
       if (found === null) continue;
       const call = describeCall(process, name, given);
       throw uses.length > 0 ? sourceError(call, uses, found) : hiddenStateError(call, found, guard.locate(name, own));

@@ -1,8 +1,9 @@
 import type { MachineTypes } from "../../../models/kernel/index.ts";
 import type { ProcessView } from "../../engine/simulator/system.ts";
+import { CallChunks } from "./chunks.ts";
 import { GuardedMachine } from "./guard.ts";
 import { copySelected } from "./objects.ts";
-import { Snapshot } from "./snapshot.ts";
+import { restore, Snapshot } from "./snapshot.ts";
 import { callWatched } from "./watched-calls.ts";
 
 type GuardedProcess = ProcessView<MachineTypes> & {
@@ -45,17 +46,19 @@ function callWithSnapshot<Seen extends readonly unknown[]>(
   const [first] = seen;
   machine.subject.conditionChecksLeft--;
   const snapshot = new Snapshot();
-  snapshot.add(([first].flat() as GuardedProcess[]).map(({ state, disk, config }) => [state, disk?.durable, config]));
+  const chunks = new CallChunks();
+  for (const { state, disk, config } of [first].flat() as GuardedProcess[])
+    snapshot.add([state, disk?.durable, config], chunks);
   let answer: unknown;
   try {
     answer = callWatched(condition, ...seen);
   } finally {
-    const changes = snapshot.changes();
-    if (changes !== null) {
+    const changes = [...(snapshot.changes() ?? []), ...chunks.finish()];
+    if (changes.length > 0) {
       machine.subject.conditionChecksLeft = Number.POSITIVE_INFINITY;
-      const changed = new Set(changes.map((i) => snapshot.objectAt(i)));
+      const changed = new Set(changes.map(({ object }) => object));
       answer = copySelected(answer, (object) => changed.has(object));
-      snapshot.restore(changes);
+      restore(changes);
     }
   }
   return answer;

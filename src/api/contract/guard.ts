@@ -1,4 +1,4 @@
-import { difference } from "../../../models/kernel/contract.ts";
+import { difference, type EqualItems } from "../../../models/kernel/contract.ts";
 import {
   type BootReading,
   type DiskFormat,
@@ -14,11 +14,12 @@ import { ConditionError, type ContractError } from "../../engine/harness/run/con
 import { truncate, withoutColors } from "../../engine/narration/text.ts";
 import type { Picker } from "../../engine/simulator/choices.ts";
 import { type Choosing, choosing } from "./choice.ts";
+import { CallChunks } from "./chunks.ts";
 import { copySelected, deepCopy, isReference, pathTo, referrersIn, shapeOf } from "./objects.ts";
 import { type Arguments, contractError, describeCall, type FunctionName, locate, placeIn, show } from "./places.ts";
-import { NO_DISK, running, type UserProcess } from "./processes.ts";
+import { chunkedSteps, NO_DISK, running, type UserProcess } from "./processes.ts";
 import { type Addresses, effectProblem, RETURNS_PROMISE, stepProblem } from "./results.ts";
-import { Snapshot } from "./snapshot.ts";
+import { type Change, restore, Snapshot } from "./snapshot.ts";
 import { EXTREMES, silently, traps, type Use, withOtherValues } from "./traps.ts";
 import { callWatched, EndlessCall, RAISE_LIMIT } from "./watched-calls.ts";
 
@@ -48,6 +49,10 @@ export class Shared {
   /** The first boot of each process in a group of walks, unless it has made a choice. */
   boots: Map<ProcessId, { readonly given: Arguments; readonly step: unknown }> | null = null;
   picker: Picker | null = null;
+  /** The chunks in the first argument of the latest call, if it has any. They are valid until other code runs. */
+  chunks: CallChunks | null = null;
+  /** The state that the latest step has returned, if it may have chunks and has not been hashed yet. */
+  chunkedState: unknown = undefined;
   /** Called after a function of the disk has thrown, because no hook of a monitor follows those calls. */
   onDiskFailure: (() => void) | null = null;
   /** Called after each call during an audit. */
@@ -69,6 +74,7 @@ export function isEndless(outcome: unknown): boolean {
 }
 
 const MESSAGE_LENGTH_MAX = 500;
+const NO_CHANGES: readonly Change[] = [];
 
 /** The snapshot for the next call. Null during a call, in case the machine is built from another guarded machine. */
 let spare: Snapshot | null = new Snapshot();
@@ -143,6 +149,7 @@ export class GuardedMachine<T extends MachineTypes> implements Machine<T> {
   step(state: T["state"], input: Input<T>): Step<T> {
     if (input.kind === "request") this.subject.requests.add(input.id);
     const outcome = this.call("step", state, input, undefined);
+    this.shared.chunkedState = this.shared.chunks === null ? undefined : stateOf(outcome);
     if (!(outcome instanceof Thrown)) return outcome as Step<T>;
     // An endless loop leaves a live state with values that depend on when it was stopped.
     return { state: this.isLive && isEndless(outcome) ? null : state, effects: NO_EFFECTS };
@@ -184,7 +191,8 @@ export class GuardedMachine<T extends MachineTypes> implements Machine<T> {
     this.#choosing.input = (name === "boot" ? c : b) as object;
   }
 
-  #invoke(name: FunctionName, a: unknown, b: unknown, c: unknown): unknown {
+  #invoke(name: FunctionName, a: unknown, b: unknown, c: unknown, chunks: CallChunks | null = null): unknown {
+    this.shared.chunks = chunks;
     const outerProcess = running.process;
     running.process = this.member;
     const wasArmed = traps.isArmed;
@@ -212,6 +220,9 @@ export class GuardedMachine<T extends MachineTypes> implements Machine<T> {
     c: unknown,
   ): unknown {
     const { machine } = guard.member;
+    const { chunks } = guard.shared;
+    if (name === "step" && chunks !== null && chunkedSteps.has(machine.step))
+      return chunkedSteps.get(machine.step)!(a as never, b as never, chunks);
     if (name === "step") return machine.step(a, b as Input<T>);
     if (name === "disk.write") return guard.#format.write(a, b);
     if (name === "boot") return machine.boot(a, b, c as BootReading);
@@ -231,7 +242,9 @@ export class GuardedMachine<T extends MachineTypes> implements Machine<T> {
     spare = null;
     try {
       snapshot.clear();
-      snapshot.add(a);
+      const found = new CallChunks();
+      snapshot.add(a, found);
+      const chunks = found.isEmpty ? null : found;
       if (snapshot.hasOpaque && name === "step" && this.#becomesLive(a)) return this.#invokeLive(name, a, b, c);
       const firstCount = snapshot.count;
       // Copying the top level of an input is cheaper than recording it.
@@ -239,9 +252,14 @@ export class GuardedMachine<T extends MachineTypes> implements Machine<T> {
       snapshot.add(input === null ? b : input.kind === "request" ? input.body : (input as Receive<unknown>).message);
       snapshot.add(c);
       if (snapshot.hasOpaque && name === "boot") for (const one of opaquePartsOf(b)) this.subject.constants.add(one);
-      let outcome = this.#invoke(name, a, input ?? b, c);
-      const changes = snapshot.changes();
-      if (changes !== null) outcome = this.#undo(name, [a, b, c], outcome, snapshot, changes, firstCount);
+      let outcome = this.#invoke(name, a, input ?? b, c, chunks);
+      const changes = snapshot.changes() ?? NO_CHANGES;
+      const inChunks = chunks?.finish() ?? NO_CHANGES;
+      if (changes.length > 0 || inChunks.length > 0) {
+        const ofFirst = changes.filter(({ position }) => position < firstCount).concat(inChunks);
+        const ofOthers = changes.filter(({ position }) => position >= firstCount);
+        outcome = this.#undo(name, [a, b, c], outcome, ofFirst, ofOthers, chunks);
+      }
       if (name !== "boot") return outcome;
       snapshot.clear();
       snapshot.add(stateOf(outcome));
@@ -254,25 +272,27 @@ export class GuardedMachine<T extends MachineTypes> implements Machine<T> {
   /**
    * Restores the arguments of a call that has changed them. Returns the outcome with copies of the changed objects.
    *
-   * @param firstCount the number of objects in the snapshot that belong to the first argument
+   * @param ofFirst the changes in the first argument
    */
   #undo(
     name: FunctionName,
     given: Arguments,
     outcome: unknown,
-    snapshot: Snapshot,
-    changes: readonly number[],
-    firstCount: number,
+    ofFirst: readonly Change[],
+    ofOthers: readonly Change[],
+    chunks: CallChunks | null,
   ): unknown {
     const [a, b, c] = given;
-    const changed = new Set(changes.filter((i) => i < firstCount).map((i) => snapshot.objectAt(i)));
+    const changed = new Set(ofFirst.map(({ object }) => object));
     this.shared.changesParts ||= [...changed].some((object) => object !== a);
-    const isShared = changes.some((i) => i >= firstCount && changed.has(snapshot.objectAt(i)));
-    for (const i of changes) changed.add(snapshot.objectAt(i));
+    const isShared = ofOthers.some(({ object }) => changed.has(object));
+    for (const { object } of ofOthers) changed.add(object);
     const isChanged = (object: object) => changed.has(object);
-    const referrers = referrersIn(outcome instanceof Thrown ? null : outcome);
+    // An unchanged chunk holds neither a changed object nor an opaque one.
+    const referrers = referrersIn(outcome instanceof Thrown ? null : outcome, chunks);
     const copy = copySelected(outcome, isChanged, referrers);
-    snapshot.restore(changes);
+    restore(ofFirst);
+    restore(ofOthers);
     // A message can hold an object of its receiver's state. Changing one of the two must not change the other.
     if (isShared) return silently(() => this.#isolate(name, a, copySelected(b, isChanged), c));
     if (name === "disk.write" && outcome === undefined)
@@ -388,8 +408,8 @@ export class GuardedMachine<T extends MachineTypes> implements Machine<T> {
 }
 
 /** Describes the first difference between the outcomes of two equal calls, or returns null. */
-export function differenceOf(first: unknown, second: unknown): string | null {
-  if (!(first instanceof Thrown || second instanceof Thrown)) return difference(first, second, "result");
+export function differenceOf(first: unknown, second: unknown, known?: EqualItems): string | null {
+  if (!(first instanceof Thrown || second instanceof Thrown)) return difference(first, second, "result", known);
   if (first instanceof Thrown && second instanceof Thrown) return null;
   const { error } = (first instanceof Thrown ? first : second) as Thrown;
   if (error instanceof EndlessCall) return "only one of the two calls returns";

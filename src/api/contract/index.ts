@@ -5,6 +5,8 @@ import type { Picker } from "../../engine/simulator/choices.ts";
 import { hashData } from "../../engine/simulator/hash.ts";
 import type { System } from "../../engine/simulator/system.ts";
 import { beginAudit } from "./audit.ts";
+import type { Chunks } from "./chunk-types.ts";
+import { hashWithChunks } from "./chunked-hash.ts";
 import { GuardedMachine, Shared, type Subject } from "./guard.ts";
 import { contentsOf, isReference, pathTo, referrersIn, shapeOf } from "./objects.ts";
 import { contractError } from "./places.ts";
@@ -95,17 +97,21 @@ export function createGuard<T extends MachineTypes>(
     const shareBoots = (boots: Map<string, unknown>) => {
       shared.boots = boots as Shared["boots"];
     };
+    const digestState = (state: unknown) => {
+      const chunks = state === shared.chunkedState ? shared.chunks : null;
+      shared.chunkedState = undefined;
+      return digest(state, "state", chunks);
+    };
     return Object.assign(system, { processes, shareBoots, pickWith, digestState, digestMessage, beginAudit: audit });
   };
 }
 
-const digestState = (state: unknown) => digest(state, "state");
-const digestMessage = (message: unknown) => digest(message, "message");
+const digestMessage = (message: unknown) => digest(message, "message", null);
 
 /** @throws ContractError that names the field, if JSON cannot hold the value */
-function digest(value: unknown, name: string): number {
+function digest(value: unknown, name: string, chunks: Chunks | null): number {
   try {
-    return hashData(value);
+    return chunks === null ? hashData(value) : hashWithChunks(value, chunks);
   } catch (error) {
     const bigint = pathTo(value, name, (part) => typeof part === "bigint");
     const cycle = bigint === null ? pathTo(value, name, holdsItself) : null;

@@ -1,5 +1,6 @@
 /** Reads, writes and copies the objects that states, messages and disks consist of. */
 import { fieldOf } from "../../engine/simulator/collections.ts";
+import { CHUNK_LENGTH, type Chunks, putCopies } from "./chunk-types.ts";
 
 /** An `opaque` object has contents that cannot be read from outside, such as private fields or a closure. */
 export type Shape = "plain" | "array" | "instance" | "map" | "set" | "date" | "bytes" | "opaque";
@@ -97,18 +98,31 @@ function setFields(object: object, keys: readonly PropertyKey[], contents: reado
   }
 }
 
-/** Returns all objects and functions that are reachable from a value, each with the objects that refer to it. */
-export function referrersIn(root: unknown): Map<object, object[]> {
+/**
+ * Returns all objects and functions that are reachable from a value, each with the objects that refer to it.
+ *
+ * @param skipped chunks whose entries are left out
+ */
+export function referrersIn(root: unknown, skipped: Chunks | null = null): Map<object, object[]> {
   const referrers = new Map<object, object[]>();
   if (isReference(root)) referrers.set(root, []);
   for (const object of referrers.keys())
-    for (const part of contentsOf(object, shapeOf(object))) {
+    for (const part of contentsOutside(object, skipped)) {
       if (!isReference(part)) continue;
       const known = referrers.get(part);
       if (known === undefined) referrers.set(part, [object]);
       else known.push(object);
     }
   return referrers;
+}
+
+function contentsOutside(object: object, chunks: Chunks | null): unknown[] {
+  if (chunks === null || !Array.isArray(object)) return contentsOf(object, shapeOf(object));
+  const items: unknown[] = [];
+  for (let i = 0; i < object.length; i++)
+    if (i % CHUNK_LENGTH === 0 && chunks.at(object, i) !== null) i += CHUNK_LENGTH - 1;
+    else items.push(object[i]);
+  return items;
 }
 
 /**
@@ -146,8 +160,10 @@ const RECURSION_MAX = 100;
 /**
  * The fast path of {@link deepCopy}. Returns null unless the value has only lists, Maps, Sets and object literals,
  * none of which is frozen or has a getter.
+ *
+ * @param chunks chunks whose shared copies are used. The result must then never be changed
  */
-function copyOrdinary<V extends object>(root: V): V | null {
+export function copyOrdinary<V>(root: V, chunks: Chunks | null = null): V | null {
   const copies = new Map<object, object>();
   let isOrdinary = true;
   function copy(value: unknown, depth: number): unknown {
@@ -158,7 +174,9 @@ function copyOrdinary<V extends object>(root: V): V | null {
     if (Array.isArray(value)) {
       const items = value.slice();
       copies.set(value, items);
-      for (let i = 0; i < items.length; i++) if (isReference(items[i])) items[i] = copy(items[i], depth + 1);
+      for (let i = 0; i < items.length; i++)
+        if (chunks !== null && putCopies(items, i, chunks)) i += CHUNK_LENGTH - 1;
+        else if (isReference(items[i])) items[i] = copy(items[i], depth + 1);
       return items;
     }
     const prototype = Object.getPrototypeOf(value);

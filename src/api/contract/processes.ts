@@ -1,5 +1,6 @@
 /** The processes of a simulation of machines. A machine learns here which one it is running for. */
 import type { Machine, MachineTypes, ProcessId } from "../../../models/kernel/index.ts";
+import type { Chunks } from "./chunk-types.ts";
 
 /** The facts about a process that never change. */
 export interface ProcessIdentity<Config = unknown> {
@@ -30,6 +31,12 @@ export const DEFINITION = Symbol.for("seatrial.definition");
 
 /** The key, also on `step`, of a variant that changes its state in place, and neither checks nor writes its fields. */
 export const IN_PLACE_STEP = Symbol.for("seatrial.inPlaceStep");
+
+/**
+ * For the `step` of a defined machine: a variant that is also given the chunks in the state. It is no field of `step`,
+ * because a wrapper such as a spy may copy those, and the guard must never bypass the wrapper.
+ */
+export const chunkedSteps = new WeakMap<object, (state: never, input: never, chunks: Chunks) => unknown>();
 
 /** Returns the argument of `defineMachine`, or undefined for any other machine. */
 export function definitionOf({

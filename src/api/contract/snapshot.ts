@@ -1,4 +1,5 @@
 import { fieldOf } from "../../engine/simulator/collections.ts";
+import { CHUNK_LENGTH, type Chunks } from "./chunk-types.ts";
 import { contentsOf, type Shape, setContents, shapeOf } from "./objects.ts";
 
 /**
@@ -6,6 +7,22 @@ import { contentsOf, type Shape, setContents, shapeOf } from "./objects.ts";
  * objects twice is cheaper than keeping a set, but a cycle must end.
  */
 const UNCHECKED_OBJECTS = 200;
+/** Most values are trees, so only one object in this many enters the set, until one of those has occurred twice. */
+const CHECK_INTERVAL = 13;
+
+/** An object that has changed since a snapshot, with its earlier contents. */
+export interface Change {
+  readonly object: object;
+  /** The number of objects that the snapshot had recorded before this one. */
+  readonly position: number;
+  readonly shape: Shape;
+  readonly contents: readonly unknown[];
+}
+
+/** Gives changed objects their earlier contents. */
+export function restore(changes: readonly Change[]): void {
+  for (const { object, shape, contents } of changes) setContents(object, shape, contents);
+}
 
 /**
  * The contents of all objects that are reachable from the arguments of a call, to detect and undo changes in place. The
@@ -16,6 +33,8 @@ export class Snapshot {
   count = 0;
   /** Whether any recorded object is opaque. */
   hasOpaque = false;
+  /** Whether a large value was found to hold some object several times. */
+  hasRepeats = false;
   readonly #objects: object[] = [];
   readonly #shapes: Shape[] = [];
   /** The contents of object `i` are in `#contents`, from `#starts[i]` up to `#starts[i + 1]`. */
@@ -25,10 +44,11 @@ export class Snapshot {
   clear(): void {
     this.count = 0;
     this.hasOpaque = false;
+    this.hasRepeats = false;
   }
 
-  /** Records a value and all that it holds. */
-  add(root: unknown): void {
+  /** Records a value and all that it holds, except for the entries that `chunks` takes on. */
+  add(root: unknown, chunks: Chunks | null = null): void {
     if (typeof root !== "object" || root === null) return;
     const objects = this.#objects;
     const contents = this.#contents;
@@ -42,11 +62,13 @@ export class Snapshot {
       // Reading a prototype takes longer than recording a small object.
       let shape: Shape = Array.isArray(object) ? "array" : object.constructor === Object ? "plain" : shapeOf(object);
       if (shape === "opaque") this.hasOpaque = true;
-      if (i - first >= UNCHECKED_OBJECTS) {
+      if (i - first >= UNCHECKED_OBJECTS && (this.hasRepeats || i % CHECK_INTERVAL === 0)) {
         seen ??= new Set();
         // The contents of an opaque object are not recorded.
-        if (seen.has(object)) shape = "opaque";
-        else seen.add(object);
+        if (seen.has(object)) {
+          shape = "opaque";
+          this.hasRepeats = true;
+        } else seen.add(object);
       }
       if (shape === "plain") {
         const countBefore = count;
@@ -67,9 +89,13 @@ export class Snapshot {
       }
       if (shape !== "plain") {
         const parts = shape === "array" ? (object as unknown[]) : contentsOf(object, shape);
+        const mayHaveChunks = chunks !== null && shape === "array" && parts.length >= CHUNK_LENGTH;
+        let isInChunk = false;
         for (let j = 0; j < parts.length; j++) {
           const part = parts[j];
           contents[end++] = part;
+          if (mayHaveChunks && j % CHUNK_LENGTH === 0) isInChunk = chunks.add(parts, j);
+          if (isInChunk) continue;
           if (typeof part === "object" ? part !== null : typeof part === "function") objects[count++] = part as object;
         }
       }
@@ -79,48 +105,41 @@ export class Snapshot {
     this.count = count;
   }
 
-  /** Returns the positions of the objects that have changed since they were recorded, or null if none has. */
-  changes(): number[] | null {
-    let changed: number[] | null = null;
-    for (let i = 0; i < this.count; i++) {
-      if (this.#isUnchanged(i)) continue;
+  /** Returns the objects that have changed since they were recorded, or null if none has. */
+  changes(): Change[] | null {
+    let changed: Change[] | null = null;
+    for (let i = this.#nextChanged(0); i < this.count; i = this.#nextChanged(i + 1)) {
       changed ??= [];
-      changed.push(i);
+      const contents = this.#contents.slice(this.#starts[i], this.#starts[i + 1]);
+      changed.push({ object: this.#objects[i]!, position: i, shape: this.#shapes[i]!, contents });
     }
     return changed;
   }
 
-  objectAt(position: number): object {
-    return this.#objects[position]!;
-  }
-
-  /** Gives the objects at these positions their recorded contents. */
-  restore(positions: readonly number[]): void {
-    for (const i of positions)
-      setContents(this.#objects[i]!, this.#shapes[i]!, this.#contents.slice(this.#starts[i], this.#starts[i + 1]));
-  }
-
-  #isUnchanged(i: number): boolean {
-    const object = this.#objects[i]!;
-    const shape = this.#shapes[i]!;
+  /** Returns the position of the first changed object from `first` on, or `count`. Large states spend most time here. */
+  #nextChanged(first: number): number {
+    const { count } = this;
+    const objects = this.#objects;
+    const shapes = this.#shapes;
+    const starts = this.#starts;
     const contents = this.#contents;
-    const end = this.#starts[i + 1]!;
-    let at = this.#starts[i]!;
-    if (shape === "plain") {
-      for (const key in object) {
-        if (at === end || contents[at] !== key) return false;
-        if (!isSame(contents[at + 1], fieldOf(object, key))) return false;
-        at += 2;
+    let at = starts[first]!;
+    for (let i = first; i < count; i++) {
+      const object = objects[i]!;
+      const shape = shapes[i]!;
+      const end = starts[i + 1]!;
+      if (shape === "plain") {
+        for (const key in object) {
+          if (at === end || contents[at] !== key || !Object.is(contents[at + 1], fieldOf(object, key))) return i;
+          at += 2;
+        }
+        if (at !== end) return i;
+      } else {
+        const parts = shape === "array" ? (object as unknown[]) : contentsOf(object, shape);
+        if (parts.length !== end - at) return i;
+        for (let j = 0; j < parts.length; j++) if (!Object.is(contents[at++], parts[j])) return i;
       }
-      return at === end;
     }
-    const parts = shape === "array" ? (object as unknown[]) : contentsOf(object, shape);
-    if (parts.length !== end - at) return false;
-    for (let j = 0; j < parts.length; j++) if (!isSame(contents[at + j], parts[j])) return false;
-    return true;
+    return count;
   }
-}
-
-function isSame(left: unknown, right: unknown): boolean {
-  return left === right || Object.is(left, right);
 }

@@ -11,6 +11,7 @@ import {
 import { didYouMean } from "../../engine/narration/nearest.ts";
 import { printable } from "../../engine/narration/text.ts";
 import { fieldOf } from "../../engine/simulator/collections.ts";
+import { CHUNK_LENGTH, type Chunks, hasCopies } from "../contract/chunk-types.ts";
 import { deepCopy, pathTo, shapeOf } from "../contract/objects.ts";
 import { contractError, currentPlace, show } from "../contract/places.ts";
 import { type ProcessIdentity, running } from "../contract/processes.ts";
@@ -189,19 +190,29 @@ function hasPrivateContents(part: unknown): boolean {
   return typeof part === "object" && part !== null && shapeOf(part) === "opaque" && !(Symbol.toPrimitive in part);
 }
 
-/** Whether a value still has the contents of a result of {@link copyValue}. */
-export function equalsCopy(value: unknown, copy: unknown, depth = 0): boolean {
+/**
+ * Whether a value still has the contents of a result of {@link copyValue}.
+ *
+ * @param chunks chunks that need no comparison with their own copies
+ */
+export function equalsCopy(value: unknown, copy: unknown, depth = 0, chunks: Chunks | null = null): boolean {
   if (value === copy || typeof value !== "object" || typeof copy !== "object" || value === null || copy === null)
     return Object.is(value, copy);
-  if (depth < DEPTH_MAX && Array.isArray(value) && Array.isArray(copy)) {
-    const items = value as unknown[];
-    return items.length === copy.length && items.every((item, i) => equalsCopy(item, copy[i], depth + 1));
-  }
+  if (depth < DEPTH_MAX && Array.isArray(value) && Array.isArray(copy))
+    return value.length === copy.length && equalsItems(value, copy, depth + 1, chunks);
   if (depth >= DEPTH_MAX || value.constructor !== Object || copy.constructor !== Object)
     return difference(value, copy, "") === null;
   const keys = Object.keys(copy);
   let count = 0;
   for (const key in value)
-    if (key !== keys[count++] || !equalsCopy(fieldOf(value, key), fieldOf(copy, key), depth + 1)) return false;
+    if (key !== keys[count++] || !equalsCopy(fieldOf(value, key), fieldOf(copy, key), depth + 1, chunks)) return false;
   return count === keys.length;
+}
+
+function equalsItems(items: unknown[], copies: unknown[], depth: number, chunks: Chunks | null): boolean {
+  for (let i = 0; i < items.length; i++) {
+    if (chunks !== null && hasCopies(copies, items, i, chunks)) i += CHUNK_LENGTH - 1;
+    else if (!equalsCopy(items[i], copies[i], depth, chunks) && i in items) return false;
+  }
+  return true;
 }
