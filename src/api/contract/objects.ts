@@ -93,7 +93,7 @@ function setFields(object: object, keys: readonly PropertyKey[], contents: reado
     const value = contents[i + 1];
     if (i >= 2 * kept)
       Reflect.defineProperty(object, key, { value, writable: true, enumerable: true, configurable: true });
-    else if ((object as Fields)[key] !== value && "value" in Object.getOwnPropertyDescriptor(object, key)!)
+    else if (!Object.is((object as Fields)[key], value) && "value" in Object.getOwnPropertyDescriptor(object, key)!)
       Reflect.set(object, key, value);
   }
 }
