@@ -1,4 +1,4 @@
-import { expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import { note } from "../../../../../models/controllers/daemonset/notes.ts";
 import { daemonSet, replicaSet, statefulSet } from "../../../../../models/controllers/testing/objects.ts";
 import { emptyOrderedMap, mapSet } from "../../../../../models/kernel/index.ts";
@@ -33,6 +33,12 @@ const objectOf = (kind: string, name: string, metadata = {}): Loose => ({
 const SET = statefulSet("db", { replicas: 1, volumeClaimTemplates: [{ metadata: { name: "data" }, spec: {} }] });
 const CLAIM = objectOf("PersistentVolumeClaim", "data-db-0");
 const LATER = withMeta(CLAIM, { resourceVersion: "2" });
+const GOING = withMeta(CLAIM, { deletionTimestamp: "2026-01-01T00:00:00Z" });
+const RUNNING: Loose = {
+  ...objectOf("Pod", "db-0", { labels: { app: "db" } }),
+  spec: { volumes: [{ name: "data", persistentVolumeClaim: { claimName: "data-db-0" } }] },
+  status: { phase: "Running" },
+};
 const DELETE = deleteRequest("pods", "default", "db-1");
 
 /** Returns the name of the difference that explains a sync in which only the model deletes a pod, unless `parts` differ. */
@@ -58,26 +64,51 @@ test("a repeated update explains a sync only if it fails", () => {
 });
 
 test("a claim that is being deleted explains a sync only if its pod has not started", () => {
-  const going = withMeta(CLAIM, { deletionTimestamp: "2026-01-01T00:00:00Z" });
-  const running = { ...objectOf("Pod", "db-0", { labels: { app: "db" } }), status: { phase: "Running" } };
-  expect(nameOf(SET, { before: caches(going) })).toMatch("past a claim that is being deleted");
-  expect(nameOf(SET, { before: caches(going, running) })).toBeUndefined();
-  expect(nameOf(SET, { before: caches(going), real: [DELETE] })).toBeUndefined();
-  expect(nameOf(SET, { before: caches(going), real: [DELETE], isUnanswered: true })).toMatch(
+  expect(nameOf(SET, { before: caches(GOING) })).toMatch("past a claim that is being deleted");
+  expect(nameOf(SET, { before: caches(GOING, RUNNING) })).toBeUndefined();
+  expect(nameOf(SET, { before: caches(GOING), real: [DELETE] })).toBeUndefined();
+  expect(nameOf(SET, { before: caches(GOING), real: [DELETE], isUnanswered: true })).toMatch(
     "past a claim that is being deleted",
   );
   const ownerReferences = [
     { apiVersion: "apps/v1", kind: "StatefulSet", name: "other", uid: "other", controller: true },
   ];
-  expect(nameOf(SET, { before: caches(going, withMeta(running, { ownerReferences })) })).toMatch("past a claim");
+  expect(nameOf(SET, { before: caches(GOING, withMeta(RUNNING, { ownerReferences })) })).toMatch("past a claim");
 });
 
 test("a pod's name explains a sync only if the set takes it for a replica with another name", () => {
   const withPod = (name: string, app = "db") =>
-    nameOf(SET, { before: caches(objectOf("Pod", name, { labels: { app } })) });
+    nameOf(SET, { before: caches(withMeta(RUNNING, { name, labels: { app } })) });
   expect(withPod("db-01")).toMatch("leading zero");
   expect(withPod("db-01", "other")).toBeUndefined();
   for (const name of ["db-0", "db-10", "other-01"]) expect(withPod(name)).toBeUndefined();
+});
+
+describe("a pod without the volumes of its claims", () => {
+  const bare = { ...RUNNING, spec: {} };
+  const [update, create, status] = [updateRequest(RUNNING), createRequest(CLAIM), updateRequest(SET, "status")];
+  const failingAt = (request: Loose, parts: Loose) => {
+    const calls = [{ request, response: null, isTaken: true }];
+    return nameOf(SET, { before: caches(bare, CLAIM), after: caches(bare, CLAIM), calls, ...parts });
+  };
+
+  test("explains a sync that fails at the pod or its claim", () => {
+    expect(failingAt(update, { real: [create, update] })).toMatch("does not repair the volumes");
+    expect(failingAt(create, { real: [status], isUnanswered: true })).toMatch("does not repair the volumes");
+    expect(nameOf(SET, { before: caches(bare, GOING) })).toMatch("does not repair the volumes");
+  });
+
+  test("explains no other failure, and no other write", () => {
+    expect(failingAt(status, {})).toBeUndefined();
+    expect(failingAt(update, { real: [update, status] })).toBeUndefined();
+    expect(failingAt(update, { real: [update, DELETE], isUnanswered: true })).toBeUndefined();
+  });
+
+  test("must be one of the set's replicas", () => {
+    const surplus = withMeta(bare, { name: "db-1" });
+    expect(failingAt(updateRequest(surplus), { before: caches(surplus) })).toBeUndefined();
+    expect(failingAt(update, { before: caches(RUNNING) })).toBeUndefined();
+  });
 });
 
 test("an adoption explains the sync of a DaemonSet, unless only one of the two makes an adoption that was due", () => {

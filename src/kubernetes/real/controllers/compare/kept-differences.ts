@@ -8,6 +8,7 @@ import type { JobConfig } from "../../../../../models/controllers/job/types.ts";
 import { claimOf } from "../../../../../models/controllers/shared/claim.ts";
 import {
   claimsOf,
+  isInRange,
   isMember,
   ordinalOf,
   podNameOf,
@@ -21,6 +22,7 @@ import type { DaemonSet, Job, KubeObject, Pod, StatefulSet } from "../../../../.
 import { controllerOf, isDeleting, keyOf } from "../../../../../models/machinery/meta.ts";
 import { matchesLabels, selectorOf } from "../../../../../models/machinery/selectors.ts";
 import { isAlreadyExists, isConflict, isSuccess } from "../../../../../models/machinery/status.ts";
+import { hasClaims } from "../../../../../properties/workloads/apps/statefulsets.ts";
 import { kindOf, nameIn } from "./writes.ts";
 
 export type Caches = <O extends KubeObject>(resource: ResourceName) => View<O>;
@@ -93,6 +95,11 @@ const KEPT_DIFFERENCES: readonly KeptDifference[] = [
     explains: ({ owner, before }) => hasPaddedOrdinal(owner as StatefulSet, before),
   },
   {
+    controller: "statefulset",
+    name: "a StatefulSet does not repair the volumes of a pod",
+    explains: failsToRepairVolumes,
+  },
+  {
     controller: "daemonset",
     name: "a DaemonSet adopts and releases pods only once in a sync",
     isLasting: true,
@@ -155,12 +162,36 @@ function isClaimedBy(set: StatefulSet, pod: Pod): boolean {
   return isOwn && matchesLabels(selectorOf(set.spec.selector), pod.metadata.labels);
 }
 
-/** Whether a StatefulSet has a pod such as `web-01`, which it takes for its replica `web-1` (kubernetes-141094). */
-function hasPaddedOrdinal(set: StatefulSet, caches: Caches): boolean {
+function podsOf(set: StatefulSet, caches: Caches): readonly Pod[] {
   return caches<Pod>("pods")
     .list(set.metadata.namespace)
-    .filter((pod) => isMember(set, pod) && isClaimedBy(set, pod))
-    .some(({ metadata: { name } }) => name !== podNameOf(set, ordinalOf(name)));
+    .filter((pod) => isMember(set, pod) && isClaimedBy(set, pod));
+}
+
+/** Whether a StatefulSet has a pod such as `web-01`, which it takes for its replica `web-1` (kubernetes-141094). */
+function hasPaddedOrdinal(set: StatefulSet, caches: Caches): boolean {
+  return podsOf(set, caches).some(({ metadata: { name } }) => name !== podNameOf(set, ordinalOf(name)));
+}
+
+/**
+ * Whether the real sync has failed at a replica that lacks the volumes of its claims, and has written nothing else that
+ * the model would not. It creates the claims of that pod, and then sends an update that the API server refuses
+ * (stateful_pod_control.go, UpdateStatefulPod).
+ */
+function failsToRepairVolumes({ owner, before, calls, real, isUnanswered }: DifferentSync): boolean {
+  const set = owner as StatefulSet;
+  const pods = podsOf(set, before).filter((pod) => isInRange(set, pod) && !hasClaims(set, pod));
+  const claims = pods.flatMap((pod) => claimsOf(set, ordinalOf(pod.metadata.name)));
+  const isRepair = (request: ApiRequest) =>
+    (request.resource === CLAIMS || kindOf(request) === "update pods") &&
+    [...pods, ...claims].some(({ metadata }) => metadata.name === nameIn(request));
+  const hasFailed =
+    calls.some(({ request, response = null }) => isRepair(request) && !isSuccess(response)) ||
+    claims.some((claim) => isDeleting(before(CLAIMS).byKey(keyOf(claim)) ?? claim));
+  // The model stops at its first unanswered write, so it lacks the writes with which a failed sync ends.
+  const isAtEnd = (write: ApiRequest) =>
+    isUnanswered && ["update statefulsets/status", "delete controllerrevisions"].includes(kindOf(write));
+  return hasFailed && real.every((write) => isRepair(write) || isAtEnd(write));
 }
 
 /** Whether a missing or pending pod of a StatefulSet has a claim that is being deleted, which fails the real sync. */
