@@ -136,3 +136,14 @@ test("the hash of a new ReplicaSet explains a sync only if the name is taken", (
   expect(refused(statusResponse(failure("AlreadyExists", 409, "taken")))).toMatch("another hash");
   expect(refused(null)).toBeUndefined();
 });
+
+test("a Job's start time explains a sync only if the model's write adds nothing else", () => {
+  const job = (status: object): Loose => ({ ...objectOf("Job", "work"), apiVersion: "batch/v1", status });
+  const writing = (old: object, status: object, real: Loose[] = []) =>
+    nameOf(job(old), { model: [updateRequest(job(status), "status")], real });
+  const started = { ready: 0, startTime: "2026-01-01T00:00:00Z" };
+  expect(writing({ ready: 0 }, started)).toMatch("writes its start time at once");
+  expect(writing({ ready: 1 }, started)).toBeUndefined();
+  expect(writing({ ready: 0, startTime: "2025-01-01T00:00:00Z" }, started)).toBeUndefined();
+  expect(writing({ ready: 0 }, started, [DELETE])).toBeUndefined();
+});

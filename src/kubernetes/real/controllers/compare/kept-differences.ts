@@ -4,6 +4,7 @@
  */
 import { note as ofDaemonSets } from "../../../../../models/controllers/daemonset/notes.ts";
 import type { DaemonSetState } from "../../../../../models/controllers/daemonset/types.ts";
+import { hasSameStatus, withStatus } from "../../../../../models/controllers/job/status.ts";
 import type { JobConfig } from "../../../../../models/controllers/job/types.ts";
 import { claimOf } from "../../../../../models/controllers/shared/claim.ts";
 import {
@@ -130,6 +131,16 @@ const KEPT_DIFFERENCES: readonly KeptDifference[] = [
     explains: ({ calls, config }) =>
       calls.some(({ request }) => uncountedIn(request) >= (config as JobConfig).maxUncountedPods),
   },
+  {
+    controller: "job",
+    name: "a Job writes its start time at once",
+    // The model may stop at that write, while the real controller goes on to remove finalizers and to finish the Job.
+    isLasting: true,
+    explains: ({ owner, real, model }) =>
+      model.length === 1 &&
+      addsOnlyStartTime(model[0]!, owner as Job) &&
+      real.every((write) => ["patch pods", "update jobs/status"].includes(kindOf(write))),
+  },
 ];
 
 /** Returns the kept difference that explains a sync, if there is one. */
@@ -225,4 +236,12 @@ function uncountedIn(request: ApiRequest): number {
   if (request.verb !== "update" || request.resource !== "jobs") return 0;
   const { succeeded = [], failed = [] } = (request.object as Job).status?.uncountedTerminatedPods ?? {};
   return succeeded.length + failed.length;
+}
+
+/** Whether a request gives a Job its missing start time, and changes nothing else in its status. */
+function addsOnlyStartTime(request: ApiRequest, job: Job): boolean {
+  if (request.verb !== "update" || request.resource !== "jobs" || job.status?.startTime !== undefined) return false;
+  const written = request.object as Job;
+  const startTime = written.status?.startTime;
+  return startTime !== undefined && hasSameStatus(withStatus(job, { startTime }), written);
 }
