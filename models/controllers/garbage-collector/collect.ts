@@ -192,12 +192,15 @@ function policyOf({ finalizers }: Latest): Policy {
 }
 
 /**
- * Sets blockOwnerDeletion to false on all of the object's owner references. This breaks a possible cycle in foreground
- * deletion, when one of the object's dependents is itself waiting for its dependents.
+ * Sets blockOwnerDeletion to false on the object's owner references. This breaks a possible cycle in foreground
+ * deletion, when one of the object's dependents is itself waiting for its dependents. A blocking reference that the
+ * graph lacks stays as it is (patch.go, unblockOwnerReferencesStrategicMergePatch).
  */
 function unblock(turn: GraphTurn, node: GraphNode, latest: Latest): Result {
   turn.note(note.unblocked);
-  const ownerReferences = latest.ownerReferences.map((one) => ({ ...one, blockOwnerDeletion: false }));
+  const isOverlooked = ({ uid, blockOwnerDeletion }: OwnerReference) =>
+    blockOwnerDeletion === true && !node.owners.some((one) => one.uid === uid && one.blockOwnerDeletion === true);
+  const ownerReferences = latest.ownerReferences.map((one) => ({ ...one, blockOwnerDeletion: isOverlooked(one) }));
   const request = patchMeta(node.identity, { ownerReferences, resourceVersion: latest.resourceVersion });
   return { kind: "call", request, task: { step: "unblocked", latest } };
 }

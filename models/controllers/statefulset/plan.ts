@@ -73,10 +73,14 @@ function replicasFor({ set, pods, current, update: next }: Sight): readonly Pod[
 
 /**
  * Whether a missing pod is recreated from the current (old) revision. During a rolling update, this applies to ordinals
- * below the partition; all other pods get the update revision (stateful_set_utils.go, newVersionedStatefulSetPod).
+ * below the partition; all other pods get the update revision. If the strategy has a type but no `rollingUpdate`, the
+ * status's `currentReplicas` takes the place of the partition (stateful_set_utils.go, newVersionedStatefulSetPod).
  */
 function needsCurrentRevision({ set, current, update: next }: Sight, ordinal: number): boolean {
   if (!isRollingUpdate(set) || current.metadata.name === next.metadata.name) return false;
+  const { type, rollingUpdate } = set.spec.updateStrategy ?? {};
+  if (type !== undefined && rollingUpdate === undefined)
+    return ordinal < startOf(set) + (set.status?.currentReplicas ?? 0);
   return ordinal < startOf(set) + partitionOf(set);
 }
 

@@ -61,6 +61,13 @@ const FIXES: RealSource["fixes"] = {
   "adopted-pod-gone-before-it-was-seen": [
     first(REPLICASET, DELETE_POD, "rsc.observeDeletedOrphan(logger, controller.PodIn(obj))"),
   ],
+  "cycle-with-an-unobserved-reference": [
+    before(
+      COLLECTOR,
+      "patch, err := item.unblockOwnerReferencesStrategicMergePatch()",
+      "item := withLatestOwners(item, ownerReferences)",
+    ),
+  ],
   "daemonset-counts-a-pod-of-its-predecessor": [
     before(
       DAEMON,
@@ -249,6 +256,9 @@ const FIXES: RealSource["fixes"] = {
   ],
   "statefulset-ignores-its-claims": [
     after(STATEFULSET, "ssc.setLister = setInformer.Lister()", "ssc.watchOrphanedClaims(pvcInformer.Informer())"),
+  ],
+  "statefulset-recreates-an-outdated-pod": [
+    and(UTILS, "int(currentSet.Status.CurrentReplicas))", "!getsUpdateRevision(currentRevision, updateRevision)"),
   ],
   "statefulset-waits-for-a-free-name": [
     first(STATEFULSET, DELETE_POD, "ssc.enqueueNamesake(logger, controller.PodIn(obj))"),
