@@ -4,6 +4,7 @@ import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import type { Change } from "../../cluster/ledger.ts";
 import { conditionOf } from "../../cluster/objects.ts";
 import { becomes, type Situation, sometimes } from "../../cluster/situation.ts";
+import { statusPatchIn } from "../status-patches.ts";
 
 const scheduledOf = (pod: Pod | null) => conditionOf(pod?.status?.conditions, "PodScheduled");
 const nodeOf = (pod: Pod | null) => pod?.spec.nodeName ?? "";
@@ -25,7 +26,7 @@ function ofPods(name: string, source: string, shows: (change: Change<Pod>) => bo
 function noted(name: string, source: string, note: string): Situation {
   return {
     id: `scheduler/sometimes/${name}`,
-    components: ["scheduler"],
+    components: ["scheduler", "first-decisions"],
     source,
     watch: (reach) => ({
       concerns: { changes: [], messages: [], notes: [note] },
@@ -37,14 +38,23 @@ function noted(name: string, source: string, note: string): Situation {
 }
 
 /**
- * Returns a situation that is reached when a pod's PodScheduled condition is false with a message that matches
- * `reason`.
+ * Returns a situation that is reached when a scheduler gives a pod's PodScheduled condition a message that matches
+ * `reason`. It reads the request, because the API of `first-decisions` stores no writes.
  */
 function refused(name: string, plugin: string, reason: RegExp): Situation {
-  return ofPods(`refused-for-${name}`, `kubernetes pkg/scheduler/framework/plugins/${plugin}`, ({ after }) => {
-    const { status, message = "" } = scheduledOf(after) ?? { status: "True" };
-    return status === "False" && reason.test(message);
-  });
+  return {
+    id: `scheduler/sometimes/refused-for-${name}`,
+    components: ["scheduler", "first-decisions"],
+    source: `kubernetes pkg/scheduler/framework/plugins/${plugin}`,
+    calls: (reach) => ({
+      resources: ["pods"],
+      called({ request }, { config }) {
+        if (config.kind !== "scheduler") return;
+        const condition = conditionOf(statusPatchIn(request)?.conditions, "PodScheduled");
+        if (reason.test(condition?.message ?? "")) reach();
+      },
+    }),
+  };
 }
 
 const PREEMPTION = "kubernetes concepts, Pod Priority and Preemption";

@@ -26,8 +26,6 @@ test("situations that changes of pods show", () => {
   const gated = pendingPod("a", { spec: { schedulingGates: [{ name: "g" }] } });
   expect(reached("gate-lifted", [gated, pendingPod("a")], [gated, null])).toEqual([true, false]);
   const refused = pendingPod("a", said("0/1 nodes are available: 1 Insufficient cpu."));
-  expect(reached("refused-for-room", [pendingPod("a"), refused])).toEqual([true]);
-  expect(reached("refused-for-taint", [pendingPod("a"), refused])).toEqual([false]);
   expect(reached("bound-after-it-had-not-fitted", [refused, there("n1")], [a, there("n1")])).toEqual([true, false]);
 });
 
@@ -44,6 +42,20 @@ test("a recreated node, a claim with a selected node, and a new leader", () => {
     objectOf("Lease", "kube-scheduler", { metadata: { namespace: "kube-system" }, spec: { holderIdentity } });
   expect(harness("another-took-over").put(lease("a")).put(lease("a")).reached).toBe(false);
   expect(harness("another-took-over").put(lease("a")).put(lease("b")).reached).toBe(true);
+});
+
+test("a refusal counts once the scheduler reports it, even if the API stores no writes", () => {
+  const reached = (name: string, from: string) => {
+    const run = harness(name);
+    const patch = said("0/1 nodes are available: 1 node(s) exceed max volume count.");
+    run.call(from, { verb: "patch", resource: "pods", subresource: "status", namespace: "default", name: "a", patch });
+    return run.reached;
+  };
+  expect(reached("refused-for-volume-limit", "scheduler-1")).toBe(true);
+  expect(reached("refused-for-taint", "scheduler-1")).toBe(false);
+  expect(reached("refused-for-volume-limit", "kubelet-1")).toBe(false);
+  for (const { id, components } of schedulerSituations)
+    if (id.includes("/refused-for-")) expect(components, id).toContain("first-decisions");
 });
 
 test("a refused binding", () => {

@@ -34,3 +34,18 @@ test("a simulation that is named like a built-in suite does not get its scenario
   takeSimulations();
   expect([namedScenarioFiles(raftSuite).length > 0, namedScenarioFiles(own)]).toEqual([true, []]);
 });
+
+test.each(["reached", "notReached"])(
+  "`expect: {%s}` is not met by a situation that the run does not check",
+  (field) => {
+    const { id } = raftSuite.properties.find(({ kind }) => kind === "sometimes")!;
+    const given = { suite: "raft", system: { voters: 1 }, phases: { chaosMs: 0 }, expect: { [field]: [id] } };
+    const checked = validateScenario(raftSuite, given);
+    if (checked.kind === "flawed") throw new Error(JSON.stringify(checked.errors));
+    const suite = { ...raftSuite, propertiesOf: () => ["raft/election-safety"] };
+    const entry = { kind: "scenario", file: "alone.yaml", suite, scenario: checked.value } as const;
+    expect(mismatchOf(entry, runScenario(suite, checked.value))?.explanation).toBe(
+      `it has an expectation about ${id}, which this component run does not check`,
+    );
+  },
+);

@@ -2,6 +2,7 @@ import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
 import process from "node:process";
 import { decodeVariant, realOf } from "../../engine/harness/edits/variant.ts";
+import { applicableProperties } from "../../engine/harness/run/applicable-properties.ts";
 import { obstacleOf, type RunResult, type Violation } from "../../engine/harness/run/run.ts";
 import { placeOfSimulation } from "../../engine/harness/suite/registry.ts";
 import type { Scenario } from "../../engine/harness/suite/scenario.ts";
@@ -199,6 +200,13 @@ export function violationToExplain(entry: CorpusEntry, { verdict }: RunResult): 
   return verdict.kind === "violated" && !isExpected ? verdict.violation : null;
 }
 
+/** Returns those of some properties of the suite that do not apply to the run of a named scenario. */
+function uncheckedAmong(ids: readonly string[], entry: CorpusEntry): readonly string[] {
+  if (entry.kind !== "scenario" || ids.length === 0) return [];
+  const checked = applicableProperties(entry.suite, entry.scenario).map(({ id }) => id);
+  return entry.suite.properties.map(({ id }) => id).filter((id) => ids.includes(id) && !checked.includes(id));
+}
+
 /**
  * Returns how the run of a corpus file differs from what the file expects, or null if it does not.
  *
@@ -229,6 +237,9 @@ export function mismatchOf(
       return mismatch(`expected the known finding ${expect.finding} to explain its violation; ${instead} does`);
   } else if (wanted === "violated")
     return mismatch(`expected it to violate ${expect?.property ?? "a property"}; it holds`);
+  const unchecked = uncheckedAmong([...(expect?.reached ?? []), ...(expect?.notReached ?? [])], entry);
+  if (unchecked.length > 0)
+    return mismatch(`it has an expectation about ${unchecked.join(", ")}, which this component run does not check`);
   const missing = expect?.reached.filter((id) => !reached.includes(id)) ?? [];
   if (missing.length > 0) return mismatch(`expected it to reach ${missing.join(", ")}; it does not`);
   const unwanted = expect?.notReached.filter((id) => reached.includes(id)) ?? [];
