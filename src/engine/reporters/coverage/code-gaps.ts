@@ -27,11 +27,14 @@ export interface CodeGap {
 /** The end of an exhaustive switch. No scenario can reach it. */
 const UNREACHABLE = /^\s*(return )?unreachable\(/;
 
-interface NamedFunction {
+const ANONYMOUS = "(anonymous)";
+
+interface SourceFunction {
   readonly name: string;
   readonly first: number;
   readonly last: number;
-  readonly calls: number;
+  /** A `factory` was called outside the runs, as while modules load, and runs have called a function that it made. */
+  readonly use: "called" | "uncalled" | "factory";
 }
 
 /** Returns the gaps in the subjects of a campaign, the largest of each kind first. There is none without a subject. */
@@ -43,14 +46,18 @@ export function codeGapsOf(result: CampaignResult, sourceOf: SourceOf = () => nu
 }
 
 function gapsOfFile(file: FileCoverage, source: readonly string[]): readonly CodeGap[] {
-  const functions = namedFunctionsOf(file, source);
+  const functions = functionsOf(file, source);
+  const functionsAround = (line: number) => functions.filter(({ first, last }) => first <= line && line <= last);
   const ownerOf = (line: number) => {
-    const around = functions.filter(({ first, last }) => first <= line && line <= last);
-    return around.find(({ calls }) => calls === 0) ?? around.at(-1);
+    const named = functionsAround(line).filter(({ name }) => name !== ANONYMOUS);
+    return named.find(({ use }) => use === "uncalled") ?? named.at(-1);
   };
-  const ranges: { first: number; last: number; missed: number; owner: NamedFunction | undefined }[] = [];
+  // The statement that defines a function belongs to the function around it.
+  const isOfFactory = (line: number) =>
+    functionsAround(line).findLast(({ first, use }) => first < line || use !== "called")?.use === "factory";
+  const ranges: { first: number; last: number; missed: number; owner: SourceFunction | undefined }[] = [];
   for (const [i, [line, hits]] of file.lines.entries()) {
-    if (hits > 0 || UNREACHABLE.test(source[line - 1] ?? "")) continue;
+    if (hits > 0 || UNREACHABLE.test(source[line - 1] ?? "") || isOfFactory(line)) continue;
     const owner = ownerOf(line);
     const open = ranges.at(-1);
     if (open !== undefined && open.last === file.lines[i - 1]?.[0] && open.owner === owner)
@@ -58,10 +65,11 @@ function gapsOfFile(file: FileCoverage, source: readonly string[]): readonly Cod
     else ranges.push({ first: line, last: line, missed: 1, owner });
   }
   const common = { path: file.path, source };
-  const within = (owner: NamedFunction | undefined) => (owner === undefined ? "" : ` in ${owner.name}`);
+  const within = (owner: SourceFunction | undefined) => (owner === undefined ? "" : ` in ${owner.name}`);
   const ofLines = ranges.map(({ owner, ...range }): CodeGap => {
-    if (owner?.calls !== 0) return { ...common, ...range, kind: "lines", description: `not executed${within(owner)}` };
-    return { ...common, ...range, kind: "function", first: owner.first, description: `${owner.name} was never called` };
+    if (owner?.use !== "uncalled")
+      return { ...common, ...range, kind: "lines", description: `not executed${within(owner)}` };
+    return { ...common, ...range, kind: "function", first: owner.first, description: `no run called ${owner.name}` };
   });
   const ofBranches = untakenBranchesOf(file, source).map(({ kind, line, words }): CodeGap => {
     const description = words + within(ownerOf(line));
@@ -71,9 +79,9 @@ function gapsOfFile(file: FileCoverage, source: readonly string[]): readonly Cod
 }
 
 /** Results have only the first line of a function, so its end follows from the indentation of the source. */
-function namedFunctionsOf({ functions }: FileCoverage, source: readonly string[]): readonly NamedFunction[] {
-  return functions.flatMap(([first, name, calls]) => {
-    if (name === "(anonymous)" || first > source.length) return [];
+function functionsOf({ functions }: FileCoverage, source: readonly string[]): readonly SourceFunction[] {
+  return functions.flatMap(([first, name, calls]): readonly SourceFunction[] => {
+    if (first > source.length) return [];
     const depth = source[first - 1]!.search(/\S/);
     const isInside = (text: string) => {
       const start = text.search(/\S/);
@@ -81,7 +89,11 @@ function namedFunctionsOf({ functions }: FileCoverage, source: readonly string[]
     };
     let last = first;
     while (last < source.length && isInside(source[last]!)) last++;
-    return { name, first, last, calls };
+    if (calls > 0) return [{ name, first, last, use: "called" }];
+    // The lines of a callback may include the next callback of a chain of calls.
+    const isFactory =
+      name !== ANONYMOUS && functions.some(([line, , hits]) => hits > 0 && first < line && line <= last);
+    return [{ name, first, last, use: isFactory ? "factory" : "uncalled" }];
   });
 }
 

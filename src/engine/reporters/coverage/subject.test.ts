@@ -95,13 +95,42 @@ describe("the gaps", () => {
         "  >    7  if (pod.isBound) return pod;",
         "models/scheduler/binding.ts:9: the case never occurred in bind",
         "  >    9  case "first":",
-        "models/scheduler/binding.ts:17-18: forget was never called",
+        "models/scheduler/binding.ts:17-18: no run called forget",
         "  >   17  function forget(pod) {",
         "  >   18    pod.isKnown = false;",
         "models/scheduler/binding.ts:11: a branch was never taken in bind",
         "  >   11  return pod.node ?? "";",
       ]
     `);
+  });
+
+  test("leave out a function that was called while modules loaded, but not the functions that it made", () => {
+    const source = `export function plugin(args) {
+  const hard = (pod) => pod.constraints;
+  return {
+    filter: (pod) => {
+      if (hard(pod) === null) return null;
+      return args;
+    },
+    score: (pod) => pod.weight,
+  };
+}
+`;
+    const file = sampleFile("models/scheduler/plugin.ts", [], {
+      lines: Object.entries({ 2: 0, 3: 0, 5: 9, 6: 9, 8: 0 }).map(([line, hits]) => [+line, hits]),
+      branches: [[5, [0, 9]]],
+      functions: [
+        [1, "plugin", 0],
+        [2, "hard", 9],
+        [4, "filter", 9],
+        [8, "score", 0],
+      ],
+    });
+    const gaps = codeGapsOf(sampleCampaign([{ ...SCHEDULER, code: [file] }]), () => source);
+    expect(gaps.map(({ first, description }) => [first, description])).toEqual([
+      [5, "the condition was never true in filter"],
+      [8, "no run called score"],
+    ]);
   });
 
   test("keep their places if the source has changed", () => {
