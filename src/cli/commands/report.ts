@@ -52,7 +52,7 @@ export async function reportCommand(
     const shown = withSuites(result, options.suite);
     const details = options.verbose === true ? `${renderCoverage(shown, readSource)}\n` : "";
     const paint = out === undefined ? colorsFor(process.stdout) : NO_COLORS;
-    const commands = { details: typed && commandLine("report", ...typed.without("out"), "--verbose") };
+    const commands = { details: typed && commandLine("report", ...typed.without("out", "verbose"), "--verbose") };
     return details + reports.text(result, shown, paint, { page, commands });
   };
   if (out === undefined) process.stdout.write(render());

@@ -92,9 +92,10 @@ export class CampaignReports {
     const { reports, verbose } = this.#options;
     const width = process.stdout.columns || undefined;
     const layout = { paint, width: Math.min(width ?? WIDTH_MAX, WIDTH_MAX), baseline: this.#baseline };
-    const coverage = shown === null ? undefined : renderCoverageSummary(shown, { ...layout, sourceOf: readSource });
     const folder = reports === "reports" ? [] : ["--reports", reports];
     const details = this.#isSaved ? commandLine("report", ...folder, "--verbose") : commands.details;
+    const coverage =
+      shown === null ? undefined : renderCoverageSummary(shown, { ...layout, sourceOf: readSource, details });
     // A new baseline does not help against an unmet threshold.
     const isBelow = coverageFailures(result, { thresholds: this.#thresholds }).length > 0;
     const mayRecord = !isBelow && this.#baseline !== undefined && mayReplace(result, this.#baseline);

@@ -72,7 +72,7 @@ test("the summaries lead with the subject, and have the other code below", () =>
         >    7  if (pod.isBound) return pod;
       models/scheduler/binding.ts:9: the case never occurred in bind
         >    9  case "first":
-      and 2 more, which the report and seatrial report --verbose show
+      and 2 more; see the report
 
     Other code, by its lines: proxy 8 %
     "

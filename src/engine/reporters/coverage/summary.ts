@@ -15,6 +15,8 @@ export interface SummaryOptions {
   readonly width: number;
   readonly baseline?: CampaignResult | undefined;
   readonly sourceOf?: SourceOf | undefined;
+  /** The command that prints more of this result. */
+  readonly details?: string | undefined;
 }
 
 /** Explains the measures that other coverage tools lack. */
@@ -43,7 +45,7 @@ export function renderCoverageSummary(result: CampaignResult, options: SummaryOp
     overview;
   const layout = { paint, width };
   const listLines = lists.flatMap((list) => renderList(list, width, LIST_LINES_MAX));
-  const excerpts = renderExcerpts(codeGapsOf(result, sourceOf), layout);
+  const excerpts = renderExcerpts(codeGapsOf(result, sourceOf), options);
   const shown = Math.max(COMPONENTS_MIN, Math.min(COMPONENTS_MAX, GAP_LINES_MAX - listLines.length - excerpts.length));
   const largest = components.slice(0, shown);
   const rest = describeOmitted(overview, shown);
@@ -79,9 +81,10 @@ export function renderCoverageSummary(result: CampaignResult, options: SummaryOp
     .join("\n\n")}\n`;
 }
 
-function renderExcerpts(gaps: readonly CodeGap[], { paint, width }: Pick<SummaryOptions, "paint" | "width">) {
+function renderExcerpts(gaps: readonly CodeGap[], { paint, width, details }: SummaryOptions) {
   if (gaps.length === 0) return [];
-  const more = `  and ${formatCount(gaps.length - EXCERPTS_MAX)} more, which the report and seatrial report --verbose show`;
+  const command = details === undefined ? "" : `, or run: ${details}`;
+  const more = `  and ${formatCount(gaps.length - EXCERPTS_MAX)} more; see the report${command}`;
   return [
     "Code that no run executed",
     ...gaps.slice(0, EXCERPTS_MAX).flatMap((gap) => renderGap(gap, 1, width - 2).map((line) => `  ${line}`)),
