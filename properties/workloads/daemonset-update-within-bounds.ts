@@ -2,6 +2,7 @@ import type { Micros } from "../../models/kernel/index.ts";
 import type { ApiRequest } from "../../models/machinery/api.ts";
 import type { DaemonSet, Pod, Uid } from "../../models/machinery/kinds/index.ts";
 import { isSuccess } from "../../models/machinery/status.ts";
+import { pluralize } from "../../src/engine/narration/numbers.ts";
 import type { ClusterContext, ClusterProperty } from "../cluster/cluster-property.ts";
 import { isActive, uidOf } from "../cluster/objects.ts";
 import { leadersOf } from "../controllers/leaders.ts";
@@ -96,5 +97,5 @@ function checkRequest(
   if (surges && eligibilityAt(moment, set, nodeOf(pod)) !== "wanted" && served.length > wanted) return null;
   const without = wanted - count(served, (node) => node.eligibility === "wanted") + 1;
   if (without <= unavailable) return null;
-  return `deletes the available pod ${name}: ${without} of ${wanted} nodes then have none, but maxUnavailable is ${unavailable}`;
+  return `deletes the available pod ${name}, which leaves ${pluralize(without, "node")} without an available pod, but maxUnavailable is ${unavailable}`;
 }

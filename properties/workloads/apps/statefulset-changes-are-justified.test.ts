@@ -30,6 +30,15 @@ test("an update spares pods that are up to date or held back", () => {
   expect(deleted({}, pod(2))).toMatch(/up to date/);
 });
 
+test("a pod is not created with a claim that is about to be deleted", () => {
+  const spec = { volumeClaimTemplates, persistentVolumeClaimRetentionPolicy: { whenScaled: "Delete" } };
+  const created = (seen: Loose) => story(spec, seen).creates(pod(0)).violated;
+  expect(created(withMeta(claim, { deletionTimestamp: "2026-01-01T00:00:00Z" }))).toBe(
+    "creates pod web-0, but its claim data-web-0 is being deleted",
+  );
+  expect(created(claimOf(pod(0)))).toMatch(/data-web-0 will be deleted with the earlier pod of that name$/);
+});
+
 test("a claim goes with its pod only if the policy says so", () => {
   const scaledDown = (whenScaled: string) =>
     story({ replicas: 0, volumeClaimTemplates, persistentVolumeClaimRetentionPolicy: { whenScaled } }, pod(0), claim);

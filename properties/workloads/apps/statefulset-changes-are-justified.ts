@@ -57,7 +57,10 @@ function ofCreation(sync: Sync<StatefulSet>, name: string, { view }: Moment): st
     );
     const seen = view.named(CLAIMS, set.metadata.namespace, claim);
     if (seen === undefined && !isCreated) return `creates pod ${name} before its claim ${claim}`;
-    if (goes(set, name, seen)) return `creates pod ${name}, but its claim ${claim} goes`;
+    if (seen !== undefined && goes(set, name, seen)) {
+      const fate = isDeleting(seen) ? "is being deleted" : "will be deleted with the earlier pod of that name";
+      return `creates pod ${name}, but its claim ${claim} ${fate}`;
+    }
   }
   return null;
 }

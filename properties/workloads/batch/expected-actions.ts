@@ -97,9 +97,10 @@ export function watchExpectedActions(
       const aheadUs = Math.min(LOOKAHEAD_US, (status.nextDueAt ?? Infinity) - overdueAt);
       if (aheadUs <= 0) return;
       const wall = poll.wall + aheadUs;
+      const seconds = Math.round(aheadUs / 1_000_000);
       for (const [key, omission] of expectedActionsAt({ ...poll, wall, timerWall: wall }))
         if (!isExcused(status, key))
-          violate(`has no timer in the next ${Math.round(aheadUs / 1_000_000)} s, and then ${omission}`);
+          violate(`has set no timer for work that is due within ${seconds} s; without one, it ${omission}`);
     };
     let polledAt = Number.NEGATIVE_INFINITY;
     let waiting = new Map<string, Waiting>();

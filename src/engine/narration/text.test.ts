@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { formatMicros, joinNames, printable, quoteValue, truncate } from "./text.ts";
+import { formatMicros, joinNames, printable, quoteValue, truncate, withArticle } from "./text.ts";
 
 describe("text for a terminal", () => {
   test.each([
@@ -36,4 +36,8 @@ describe("text for a terminal", () => {
   ])("%d us is %s", (us, text) => {
     expect(formatMicros(us)).toBe(text);
   });
+});
+
+test("the article suits the noun", () => {
+  expect(["Pod", "EndpointSlice", "User"].map(withArticle)).toEqual(["a Pod", "an EndpointSlice", "a User"]);
 });

@@ -66,6 +66,11 @@ export function joinNames(names: readonly string[], most = 6): string {
   return names.length < 2 ? (names[0] ?? "nobody") : `${names.slice(0, -1).join(", ")} and ${names.at(-1)}`;
 }
 
+/** Puts the indefinite article before a noun, by its first letter: `a Pod`, `an EndpointSlice`. */
+export function withArticle(noun: string): string {
+  return `${/^[aeio]/i.test(noun) ? "an" : "a"} ${noun}`;
+}
+
 /** A duration: `80 ms`, `4.2 s`, `5 min`. */
 export function formatMicros(us: number): string {
   const ms = us / 1000;

@@ -6,6 +6,7 @@ import type {
 } from "../../../../models/machinery/kinds/index.ts";
 import { didYouMean } from "../../../engine/narration/nearest.ts";
 import { pluralize } from "../../../engine/narration/numbers.ts";
+import { withArticle } from "../../../engine/narration/text.ts";
 import { displayNameOf } from "../../cluster/driver/names.ts";
 import { podSpecOf } from "../../cluster/manifests/index.ts";
 import type { Finding } from "../result.ts";
@@ -45,7 +46,7 @@ function withoutTarget(autoscaler: HorizontalPodAutoscaler, context: Context): r
           name,
           neighbours.map(({ metadata }) => metadata.name),
         )
-      : ` (it is a ${namesake.kind})`;
+      : ` (it is ${withArticle(namesake.kind)})`;
   return [
     finding(autoscaler, "no-scale-target", mayExist ? "note" : "warning", {
       field: `spec.scaleTargetRef.${namesake === undefined ? "name" : "kind"}`,

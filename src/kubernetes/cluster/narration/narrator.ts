@@ -12,7 +12,7 @@ import {
   type Waiter,
   WEIGHT,
 } from "../../../engine/narration/narrator.ts";
-import { joinNames } from "../../../engine/narration/text.ts";
+import { joinNames, withArticle } from "../../../engine/narration/text.ts";
 import type { TraceEntry } from "../../../engine/simulator/trace.ts";
 import { describeRaftMessage, narrateRaftStep } from "../../../raft-suites/members/raft-narration.ts";
 import { isRaftMessage, raftInputOf, weightedForCluster } from "../../../raft-suites/members/store-narration.ts";
@@ -253,7 +253,7 @@ function requestText(request: ApiRequest): { readonly what: string; readonly abo
     const owner = controllerOf(request.object);
     const whose = owner === null ? "" : ` for ${owner.kind} ${keyFor(namespace, owner.name)}`;
     return {
-      what: `create a ${kind}${whose}`,
+      what: `create ${withArticle(kind)}${whose}`,
       about: owner === null ? [] : [keyFor(namespace, owner.name), owner.uid],
     };
   }

@@ -205,7 +205,7 @@ describe("a missing action", () => {
         return outcome.kind === "after" ? DONE : outcome;
       },
     }));
-    expect(violation?.explanation).toContain("has no timer in the next 600 s, and then keeps Job");
+    expect(violation?.explanation).toContain("no timer for work that is due within 600 s; without one, it keeps Job");
   });
 });
 
