@@ -54,8 +54,10 @@ export function remainingBackoff(
  */
 export function finishedAt({ spec, status, metadata }: Pod): Micros {
   const sidecars = (spec.initContainers ?? []).filter(({ restartPolicy }) => restartPolicy === "Always");
+  const own = status?.containerStatuses ?? [];
   const statuses = [
-    ...(status?.containerStatuses ?? []),
+    // If a regular container has no time, such as one that never started, the sidecars alone give the time.
+    ...(own.every(({ state }) => state?.terminated?.finishedAt !== undefined) ? own : []),
     ...(status?.initContainerStatuses ?? []).filter((one) => sidecars.some(({ name }) => name === one.name)),
   ];
   const times = statuses.map(({ state }) => state?.terminated?.finishedAt);

@@ -133,4 +133,9 @@ test("a pod finishes with its last container, restartable init containers includ
     },
   } as unknown as Pod;
   expect(finishedAt(pod)).toBe(wallOf("2026-01-01T00:00:05Z"));
+  const unstarted = {
+    ...pod,
+    status: { ...pod.status, containerStatuses: [{ name: "main", state: { waiting: {} } }] },
+  };
+  expect(finishedAt(unstarted as unknown as Pod)).toBe(wallOf("2026-01-01T00:00:05Z"));
 });

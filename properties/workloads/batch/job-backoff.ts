@@ -42,8 +42,11 @@ function streakOfIndex(pod: Pod): Streak {
 export function finishTimeOf({ metadata, spec, status }: Pod): Micros {
   const isSidecar = (name: string) => spec.initContainers?.find((one) => one.name === name)?.restartPolicy === "Always";
   const sidecars = (status?.initContainerStatuses ?? []).filter(({ name }) => isSidecar(name));
-  const containers = [...(status?.containerStatuses ?? []), ...sidecars];
-  const ends = containers.flatMap(({ state }) => state?.terminated?.finishedAt ?? []);
+  const regular = status?.containerStatuses ?? [];
+  const endsOf = (statuses: typeof regular) => statuses.flatMap(({ state }) => state?.terminated?.finishedAt ?? []);
+  // Sidecars stop last, so their times suffice if those of the regular containers are unknown.
+  const containers = endsOf(regular).length === regular.length ? [...regular, ...sidecars] : sidecars;
+  const ends = endsOf(containers);
   if (ends.length > 0 && ends.length === containers.length) return Math.max(...ends.map(microsOf));
   const ready = conditionOf(status?.conditions, "Ready");
   if (ready?.status === "False" && ready.lastTransitionTime !== undefined) return microsOf(ready.lastTransitionTime);
