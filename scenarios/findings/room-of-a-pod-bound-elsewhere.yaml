@@ -24,14 +24,6 @@ edits:
         if (turn.election.change === "elected") lead(turn);
   - file: models/scheduler/scheduler.ts
     find: |2-
-        mapEntries,
-        NO_EFFECTS,
-    replace: |2-
-        mapEntries,
-        mapGet,
-        NO_EFFECTS,
-  - file: models/scheduler/scheduler.ts
-    find: |2-
       flushUnschedulable, queueDue }
     replace: |2-
       flushUnschedulable, queueDue, retryPods }
