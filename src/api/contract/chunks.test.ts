@@ -271,9 +271,9 @@ describe("the audit of a machine with long lists", () => {
     expect(() => audit.finish()).toThrow(`changed later (state.disk.log.1.${field}`);
   });
 
-  test("accepts a list with a hole", () => {
+  test.each([plain, initial])("accepts a list with a hole, also beside an instance of a class", (stateOf) => {
     const { system, idle } = processOf(() => {});
-    const state = plain();
+    const state = stateOf();
     delete state.disk.log[1];
     const audit = system.beginAudit!();
     idle(state);

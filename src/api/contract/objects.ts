@@ -138,6 +138,13 @@ export function copySelected<V>(root: V, isSelected: (object: object) => boolean
   const replace = (part: unknown) => (isReference(part) ? (copies.get(part) ?? part) : part);
   for (const copy of copies.values()) {
     const shape = shapeOf(copy!);
+    if (shape === "array") {
+      // Unlike `setContents`, this keeps the holes of a list.
+      (copy as unknown[]).forEach((item, i, list) => {
+        list[i] = replace(item);
+      });
+      continue;
+    }
     const contents = contentsOf(copy!, shape);
     if (contents.some((part) => replace(part) !== part)) setContents(copy!, shape, contents.map(replace));
   }
