@@ -11,6 +11,7 @@ import { startHeartbeat } from "../os/heartbeat.ts";
 import { claimProcess } from "../os/own-process.mjs";
 import { endWithPackageManager } from "../os/parent.ts";
 import { UsageError } from "../runner/files/usage-error.ts";
+import { withSourcePlaces } from "../runner/loader/chunk-places.ts";
 import { firstStatusOf } from "./announce.ts";
 import { EXIT, type ExitStatus } from "./exit.ts";
 import { createProgram } from "./program.ts";
@@ -99,7 +100,7 @@ async function runCommandLine(args: readonly string[], ownsProcess: boolean): Pr
 
 /** This thread loads the user's files, and may run their programs, so its errors may quote a secret. */
 function printError(text: string): void {
-  process.stderr.write(`${printableLines(knownSecrets.text(text))}\n`);
+  process.stderr.write(`${printableLines(knownSecrets.text(withSourcePlaces(text)))}\n`);
 }
 
 /**

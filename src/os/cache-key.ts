@@ -1,7 +1,8 @@
 import { createHash } from "node:crypto";
 import { readdirSync, readFileSync } from "node:fs";
-import { extname } from "node:path";
+import { extname, join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { IS_COMPILED, PROJECT_ROOT, SOURCES_HASH } from "./own-files.ts";
 
 /**
  * The extension of seatrial's own source files: they are TypeScript in a checkout, and JavaScript in the published
@@ -17,7 +18,7 @@ function hashOf(parts: readonly string[]): string {
 
 /**
  * Returns a function that computes the name of a cached file. The name is derived from that function's inputs, and from
- * seatrial's source files in `folders`.
+ * seatrial's source files in `folders`. In a package, all of its sources count.
  */
 export function cacheKeyFor(...folders: readonly URL[]): (...inputs: readonly string[]) => string {
   let sourceHash: string | undefined;
@@ -27,7 +28,9 @@ export function cacheKeyFor(...folders: readonly URL[]): (...inputs: readonly st
       .sort()
       .map((file) => readFileSync(folder + file, "utf8"));
   return (...inputs) => {
-    sourceHash ??= hashOf(folders.flatMap((folder) => sourcesIn(fileURLToPath(folder))));
+    sourceHash ??= IS_COMPILED
+      ? readFileSync(join(PROJECT_ROOT, SOURCES_HASH), "utf8")
+      : hashOf(folders.flatMap((folder) => sourcesIn(fileURLToPath(folder))));
     return hashOf([sourceHash, ...inputs]);
   };
 }

@@ -129,13 +129,13 @@ describe("the checks", () => {
   test("know what the package leaves out", () => {
     const some = [
       "src/a.ts",
-      "models/a.ts",
-      "models/a.test.ts",
-      "models/b/testdata/c",
+      "examples/a.ts",
+      "examples/a.test.ts",
+      "examples/b/testdata/c",
       "upstream/README.md",
       "README.md",
     ];
-    expect(packedPaths(some, manifest.files)).toEqual(["models/a.ts", "README.md"]);
+    expect(packedPaths(some, manifest.files)).toEqual(["examples/a.ts", "README.md"]);
   });
 
   test("find a wrong path, command and option", () => {

@@ -17,12 +17,16 @@ export function deadLinks(pages: readonly Page[], paths: readonly string[]): str
 }
 
 /**
- * The same for the package. The README, ARCHITECTURE.md and the READMEs in `src` are read in a checkout, and may link to
- * code that only a checkout has.
+ * The same for the package. A link may lead into the folders that the package has as archives. The README and
+ * ARCHITECTURE.md are read in a checkout, and may link to any code.
  */
 export function deadPackageLinks(pages: readonly Page[], paths: readonly string[]): string[] {
+  const isArchived = (link: string) => {
+    const [page = "", target = ""] = link.split(": ");
+    return /^(models|properties|scenarios|src|upstream\/findings)\//.test(posix.join(posix.dirname(page), target));
+  };
   return deadLinks(pages, paths).filter(
-    (link) => !/^(src\/\S+|README\.md|ARCHITECTURE\.md): (?!.*(\.md|#))/.test(link),
+    (link) => !isArchived(link) && !/^(README|ARCHITECTURE)\.md: (?!.*(\.md|#))/.test(link),
   );
 }
 

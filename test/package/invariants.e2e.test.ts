@@ -1,5 +1,6 @@
 /** Shows that the tests of `properties/invariants.test.ts` can fail. */
-import { readFileSync, rmSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
 import { join, relative } from "node:path";
 import process from "node:process";
 import { fileURLToPath, pathToFileURL } from "node:url";
@@ -7,9 +8,8 @@ import { beforeAll, expect, onTestFinished, test } from "vitest";
 import type { Patch } from "../../src/engine/harness/edits/bugs.ts";
 import { loadBug, patchedBug } from "../../src/runner/bugs/catalogue.ts";
 import { PROJECT_ROOT } from "../../src/runner/files/project.ts";
-import { compileForPackage } from "../../src/runner/loader/compile.ts";
 import { patchedSources } from "../../src/runner/loader/patched-suites.ts";
-import { InstalledProject } from "../package.ts";
+import { copyCheckout, runAsUser } from "../package.ts";
 
 const TESTS = readFileSync(join(PROJECT_ROOT, "properties/invariants.test.ts"), "utf8");
 
@@ -32,14 +32,19 @@ async function test(name, body) {
 }
 let { assert } = fc;`;
 
-let project: InstalledProject;
+const copy = mkdtempSync(join(tmpdir(), "seatrial-invariants-"));
 
-beforeAll(async () => {
-  project = await InstalledProject.create();
+beforeAll(() => {
+  copyCheckout(copy);
   // Trying the fixes of known findings would take most of the time.
-  rmSync(project.at("node_modules/seatrial/scenarios/findings"), { recursive: true });
-  const tests = TESTS.replaceAll("fc.assert", "assert").replace('import { test } from "vitest";', RUNNER);
-  project.write("tests.mjs", await compileForPackage(tests, "tests.ts"));
+  rmSync(join(copy, "scenarios/findings"), { recursive: true });
+  const tests = TESTS.replaceAll("fc.assert", "assert")
+    .replace('import { test } from "vitest";', RUNNER)
+    .replace('"seatrial"', '"./src/index.ts"')
+    .replace('"seatrial/suites"', '"./src/entries/suites.ts"')
+    .replace('"seatrial/vitest"', '"./src/vitest.ts"');
+  writeFileSync(join(copy, "tests.ts"), tests);
+  return () => rmSync(copy, { recursive: true });
 });
 
 /** Returns the edits of a seeded bug, or the edit that the README asks its reader to make. */
@@ -51,12 +56,11 @@ function patchOf(id: string): Patch {
   return { name: id, edits: [{ file, find: find!, replace: replace! }] };
 }
 
-/** Replaces a file of the installed package until the test ends. */
-function replaceInPackage(path: string, text: string): void {
-  const file = `node_modules/seatrial/${path}`;
-  const original = project.read(file);
-  onTestFinished(() => project.write(file, original));
-  project.write(file, text);
+/** Replaces a file of the copy until the test ends. */
+function replaceInCopy(path: string, text: string): void {
+  const original = readFileSync(join(copy, path));
+  onTestFinished(() => writeFileSync(join(copy, path), original));
+  writeFileSync(join(copy, path), text);
 }
 
 test.each([
@@ -71,13 +75,12 @@ test.each([
   ["converge", "B61", /✗ workloads\/replicasets-converge/],
   ["converge", "K59", /✗ workloads\/deployments-converge/],
   ["converge", "HN45", /✗ workloads\/deployments-converge/],
-])("the test of %s fails with %s, and its seed and path repeat that", async (name, id, cause) => {
-  for (const [url, source] of patchedSources([patchOf(id)])) {
-    const path = relative(PROJECT_ROOT, fileURLToPath(url));
-    replaceInPackage(path, source);
-    replaceInPackage(`dist/${path.replace(/ts$/, "js")}`, await compileForPackage(source, path));
-  }
-  const { status, stdout, stderr } = project.run(process.execPath, ["tests.mjs", name]);
+])("the test of %s fails with %s, and its seed and path repeat that", (name, id, cause) => {
+  for (const [url, source] of patchedSources([patchOf(id)]))
+    replaceInCopy(relative(PROJECT_ROOT, fileURLToPath(url)), source);
+  const { status, stdout, stderr } = runAsUser(copy, process.execPath, ["tests.ts", name], {
+    NODE_COMPILE_CACHE: join(copy, ".cache"),
+  });
   expect(status, stderr).toBe(0);
   const [first, again] = JSON.parse(stdout);
   expect(first.cause).toMatch(cause);

@@ -2,6 +2,7 @@
 import { cpSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import process from "node:process";
 import { beforeAll, expect, test } from "vitest";
+import { MODULE_TABLE, type ModuleTable } from "../../src/runner/loader/chunks.ts";
 import { InstalledProject } from "../package.ts";
 
 const PRODUCTS = {
@@ -12,9 +13,12 @@ const PRODUCTS = {
 };
 
 let project: InstalledProject;
+let modules: ModuleTable;
 
 beforeAll(async () => {
   project = await InstalledProject.create();
+  const table = project.run("tar", ["-xzOf", "node_modules/seatrial/dist/archives/dist.tar.gz", MODULE_TABLE]);
+  modules = JSON.parse(table.stdout);
   cpSync(project.at("node_modules/seatrial/examples"), project.at("examples"), { recursive: true });
   project.write(
     "history.jsonl",
@@ -35,11 +39,8 @@ function modulesOf(args: readonly string[]) {
   expect([0, 1], stdout + stderr).toContain(status);
   expect(stderr).not.toContain("Error");
   const scripts = readdirSync(folder).flatMap((file) => JSON.parse(readFileSync(`${folder}/${file}`, "utf8")).result);
-  return [
-    ...new Set<string>(
-      scripts.flatMap(({ url }) => /\/node_modules\/seatrial\/(?:dist\/)?([^?]*)/.exec(url)?.[1] ?? []),
-    ),
-  ];
+  const files = new Set(scripts.map(({ url }) => /\/node_modules\/seatrial\/dist\/([^?]*)/.exec(url)?.[1]));
+  return Object.keys(modules).filter((path) => files.has(modules[path]!.chunk));
 }
 
 function expectOnly(modules: readonly string[], allowed: readonly string[]) {

@@ -1,7 +1,17 @@
 /** The report of a violation that the user has not caused, in an installed package and in a clone. */
-import { appendFileSync, cpSync, existsSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import {
+  appendFileSync,
+  cpSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
 import { basename, join } from "node:path";
 import process from "node:process";
+import { createTarGzip, parseTarGzip } from "nanotar";
 import { expect, onTestFinished, test } from "vitest";
 import type { CampaignResult } from "../../src/engine/harness/results/result.ts";
 import { copyCheckout, InstalledProject, runAsUser } from "../package.ts";
@@ -18,7 +28,9 @@ test("an installed package names the cause, and its step lets the job pass", asy
   // Without its known finding, a bug of Kubernetes stands for one that nobody has seen yet.
   expect(project.seatrial(job).status).toBe(0);
   const { id } = lastRun().knownFindings.find(({ componentRuns }) => componentRuns === 1)!;
-  rmSync(project.at("node_modules/seatrial/scenarios/findings", `${id}.yaml`));
+  const archive = project.at("node_modules/seatrial/dist/archives/scenarios.tar.gz");
+  const others = await parseTarGzip(readFileSync(archive), { filter: ({ name }) => name !== `findings/${id}.yaml` });
+  writeFileSync(archive, await createTarGzip(others.map(({ name, text }) => ({ name, data: text }))));
 
   const red = project.seatrial(job, { CI: "1" });
   expect(red.status).toBe(1);
@@ -47,18 +59,16 @@ test("an installed package names the cause, and its step lets the job pass", asy
   expect(patched.stdout).not.toMatch(CAUSE);
 });
 
-test("the build does not call a package unchanged if Git shows a change", async () => {
+test("the build does not call a package unchanged if Git shows a change", () => {
   const repository = new Repository();
   onTestFinished(() => repository.remove());
-  const project = await InstalledProject.create();
-  cpSync(project.at("node_modules/seatrial"), repository.top, { recursive: true });
+  copyCheckout(repository.top);
   repository.commit();
-  repository.link("node_modules", project.at("node_modules"));
+  mkdirSync(repository.at("dist"));
   const isRecorded = () => {
     const hash = repository.at("dist/unchanged.hash");
-    rmSync(hash);
-    const script =
-      'import("./dist/src/runner/change/revision/provenance.js").then((module) => module.recordProvenance())';
+    rmSync(hash, { force: true });
+    const script = 'import("./src/runner/change/revision/provenance.ts").then((module) => module.recordProvenance())';
     expect(runAsUser(repository.top, process.execPath, ["--eval", script]).status).toBe(0);
     return existsSync(hash);
   };

@@ -120,8 +120,8 @@ test("the package has at most 8,000 files, which take at most 50 MB in blocks of
   const entries = readdirSync(root, { recursive: true, encoding: "utf8" }).map((path) => statSync(join(root, path)));
   const files = entries.filter((entry) => entry.isFile());
   const blocks = files.reduce((sum, { size }) => sum + Math.ceil(size / 4096), 0);
-  expect(files.length).toBeLessThanOrEqual(8000);
-  expect((blocks * 4096) / 2 ** 20).toBeLessThanOrEqual(50);
+  expect(files.length).toBeLessThanOrEqual(600);
+  expect((blocks * 4096) / 2 ** 20).toBeLessThanOrEqual(28);
 });
 
 test("npx finds the command, and the package has no test and no helper of tests", () => {

@@ -1,4 +1,3 @@
-import { existsSync, readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { FINDING_FORMAT } from "../../engine/formats/first-versions.ts";
 import { isFailure } from "../../engine/formats/scenario.ts";
@@ -10,6 +9,7 @@ import type { Scenario } from "../../engine/harness/suite/scenario.ts";
 import type { AnySuite } from "../../engine/harness/suite/suite.ts";
 import { didYouMean } from "../../engine/narration/nearest.ts";
 import { displayPath } from "../../os/files.ts";
+import { pathExists, readSource } from "../../os/own-files.ts";
 import { readDocument, type SourceDocument } from "../files/document.ts";
 import { libraryRoots, PROJECT_ROOT } from "../files/project.ts";
 import { UsageError } from "../files/usage-error.ts";
@@ -60,6 +60,7 @@ export function loadFindings(suites: readonly AnySuite[], paths: readonly string
   for (const root of libraryRoots()) {
     const isOurs = root === PROJECT_ROOT;
     const concerned = isOurs ? suites.filter(isBuiltInOrCopy) : suites;
+    if (isOurs && concerned.length === 0) continue;
     for (const file of filesIn(join(root, "scenarios", "findings"), YAML_OR_JSON))
       for (const entry of isOurs && !mentionsAny(file, concerned) ? [] : findingsIn(file, concerned, false))
         if (!byId.has(entry.finding.id)) byId.set(entry.finding.id, entry);
@@ -72,7 +73,7 @@ export function loadFindings(suites: readonly AnySuite[], paths: readonly string
  * the file's `suites:` line, because parsing all findings would slow down each start.
  */
 function mentionsAny(file: string, suites: readonly AnySuite[]): boolean {
-  const named = /^suites: \[(.*)\]$/m.exec(readFileSync(file, "utf8"))?.[1];
+  const named = /^suites: \[(.*)\]$/m.exec(readSource(file))?.[1];
   return (
     named === undefined || suites.some(({ name, basedOn = name }) => named.includes(name) || named.includes(basedOn))
   );
@@ -199,6 +200,6 @@ export function propertiesBroken(findings: readonly KnownFinding[]): readonly st
 /** The scenario file that a finding names, or null if there is none. */
 function scenarioOf({ scenario }: Finding): string | null {
   const files = scenario === undefined ? [] : libraryRoots().map((root) => join(root, scenario));
-  const file = files.find((candidate) => existsSync(candidate));
+  const file = files.find(pathExists);
   return file === undefined ? null : displayPath(file);
 }

@@ -1,10 +1,10 @@
 /** Line, branch and function coverage of `run --coverage`. */
 
-import { readFileSync } from "node:fs";
 import { realOf } from "../../engine/harness/edits/variant.ts";
 import { type FileCoverage, mergeCodeCoverage } from "../../engine/harness/results/code-coverage.ts";
 import type { CampaignResult } from "../../engine/harness/results/result.ts";
 import type { AnySuite } from "../../engine/harness/suite/suite.ts";
+import { readSource as readFileOrArchive } from "../../os/own-files.ts";
 import { SCRIPT } from "../change/revision/changes.ts";
 import { findRoles } from "../change/roles.ts";
 import type { LoadedCode, Roles } from "../change/units/executed.ts";
@@ -223,7 +223,7 @@ function uncovered(files: readonly SourceFile[], measured: readonly FileCoverage
 }
 
 function withoutHits(file: SourceFile): FileCoverage {
-  const source = readFileSync(file.file, "utf8");
+  const source = readFileOrArchive(file.file);
   try {
     return fillLayout(layoutOf(file, source));
   } catch (error) {

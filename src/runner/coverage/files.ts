@@ -4,9 +4,9 @@ import type { Plugin } from "esbuild";
 import { scenarioOf } from "../../engine/harness/campaign/campaign.ts";
 import { isProgramConfig, loadedSandbox } from "../../engine/harness/suite/sandbox.ts";
 import type { AnySuite } from "../../engine/harness/suite/suite.ts";
-import { bundledFileOf, PROJECT_ROOT } from "../files/project.ts";
+import { PROJECT_ROOT } from "../files/project.ts";
 import { locateBuiltIn } from "../loader/built-in.ts";
-import { analyzeImports, followImports, MODEL_SOURCES } from "../loader/imports.ts";
+import { analyzeImports, followImports, OWN_SOURCES } from "../loader/imports.ts";
 import { suitesIn } from "../loader/suites.ts";
 import { selectModel } from "./selection.ts";
 import type { SourceFile } from "./sources.ts";
@@ -28,9 +28,9 @@ export async function findModule(suite: AnySuite, modules: readonly string[]): P
 const PURE_MODELS: Plugin = {
   name: "pure models",
   setup: (build) =>
-    build.onResolve({ filter: /^\.\/[^/]+$/ }, ({ path, importer, resolveDir }) =>
+    build.onResolve({ filter: /^\.\/[^/]+$/ }, ({ path, importer }) =>
       basename(importer) === "index.ts" && selectModel(importer) !== null
-        ? { path: resolve(resolveDir, path), sideEffects: false }
+        ? { path: resolve(importer, "..", path), sideEffects: false }
         : undefined,
     ),
 };
@@ -38,9 +38,9 @@ const PURE_MODELS: Plugin = {
 /** The models that a built-in suite uses. A file that an index merely re-exports is not among them. */
 export async function listModelsOf({ name }: AnySuite): Promise<readonly SourceFile[]> {
   // Ignore tsconfig.json: the published package has none, and must find the same files as a checkout.
-  const { outputs } = await analyzeImports([bundledFileOf(locateBuiltIn(name)!.file)], PROJECT_ROOT, {
+  const { outputs } = await analyzeImports([locateBuiltIn(name)!.file], PROJECT_ROOT, {
     tsconfigRaw: {},
-    plugins: [PURE_MODELS, MODEL_SOURCES],
+    plugins: [PURE_MODELS, OWN_SOURCES],
   });
   return Object.values(outputs)
     .flatMap(({ inputs }) => Object.entries(inputs))

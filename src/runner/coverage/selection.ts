@@ -1,18 +1,10 @@
-import { readdirSync } from "node:fs";
-import { createRequire } from "node:module";
 import { isAbsolute, join, relative, resolve, sep } from "node:path";
+import TestExclude from "test-exclude";
 import { pathFrom } from "../../os/files.ts";
+import { pathsBelow } from "../../os/own-files.ts";
 import { isOwnCode, PROJECT_ROOT } from "../files/project.ts";
 import type { CoverageSettings } from "./settings.ts";
 import type { SourceFile } from "./sources.ts";
-
-/** The matcher of c8's `include` and `exclude`. */
-interface Matcher {
-  shouldInstrument(file: string): boolean;
-  globSync(directory: string): readonly string[];
-}
-
-const TestExclude: new (options: object) => Matcher = createRequire(import.meta.url)("test-exclude");
 
 const CODE = /(?<!\.d)\.(?:[cm]?[jt]s|[jt]sx)$/;
 const TEST_SUPPORT = /(?:\.test\.ts|\/testing\.ts)$|\/(?:testing|testdata)\//;
@@ -25,8 +17,8 @@ const ONCE_PER_THREAD = ["models/kernel/interned.ts", "models/kernel/memoized.ts
 /** Decides which files are measured: seatrial's models, and the files of the project. */
 export class FileSelection {
   readonly #settings: CoverageSettings;
-  readonly #inside: Matcher;
-  readonly #outside: Matcher;
+  readonly #inside: TestExclude;
+  readonly #outside: TestExclude;
 
   constructor(settings: CoverageSettings) {
     const { root, include, exclude, extension = [] } = settings;
@@ -82,7 +74,5 @@ export function selectModel(file: string): SourceFile | null {
 }
 
 export function listModels(): readonly SourceFile[] {
-  const folder = join(PROJECT_ROOT, "models");
-  const names = readdirSync(folder, { recursive: true, encoding: "utf8" });
-  return names.flatMap((name) => selectModel(join(folder, name)) ?? []);
+  return pathsBelow(join(PROJECT_ROOT, "models")).flatMap((path) => selectModel(path) ?? []);
 }

@@ -1,8 +1,8 @@
 import { createHash } from "node:crypto";
-import { readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import process from "node:process";
 import type { FileCoverage } from "../../engine/harness/results/code-coverage.ts";
+import { readSource as readFileOrArchive } from "../../os/own-files.ts";
 import { PROJECT_ROOT } from "../files/project.ts";
 
 /** A file whose coverage is measured. */
@@ -25,7 +25,7 @@ export function locateSource({ origin, path }: Pick<FileCoverage, "origin" | "pa
 /** The source that was measured; null if the file is missing, or has changed since. */
 export function readSource(file: FileCoverage): string | null {
   try {
-    const source = readFileSync(locateSource(file), "utf8");
+    const source = readFileOrArchive(locateSource(file));
     return hashSource(source) === file.sourceHash ? source : null;
   } catch {
     return null;

@@ -1,13 +1,14 @@
 // This module must not import a model, even indirectly: a module that is loaded before the hook gets no counters.
 import { readFileSync } from "node:fs";
-import { createRequire, type LoadFnOutput, registerHooks } from "node:module";
+import { type LoadFnOutput, registerHooks } from "node:module";
 import { fileURLToPath } from "node:url";
 import { startCounting } from "../../instrumentation/counters.ts";
-import { IS_COMPILED, sourceOfModule } from "../files/project.ts";
+import { IS_COMPILED, readSource } from "../../os/own-files.ts";
+import { compileForPackage, separateChunks, sourceOfModule } from "../loader/chunks.ts";
 import { instrumentForCoverage } from "./instrument.ts";
 import type { ThreadCoverage } from "./meter.ts";
 import { cachedText } from "./model-cache.ts";
-import { FileSelection } from "./selection.ts";
+import { FileSelection, selectModel } from "./selection.ts";
 import type { CoverageSettings } from "./settings.ts";
 import type { SourceFile } from "./sources.ts";
 
@@ -21,11 +22,12 @@ export async function instrumentThread(settings: CoverageSettings): Promise<Thre
     const file = selection.select(path);
     return file?.origin === "project" ? instrumentForCoverage(file, readFileSync(path, "utf8")) : null;
   });
+  if (IS_COMPILED && !settings.skipsModels) separateChunks(/^models\//, compileModel);
   registerHooks({
     load(url, context, nextLoad) {
       // A patched suite has edited sources, which do not count.
       const isOnDisk = url.startsWith("file:") && !/[?&]edits=/.test(url);
-      const file = isOnDisk ? selection.select(fileURLToPath(sourceOfModule(url))) : null;
+      const file = isOnDisk ? selection.select(fileURLToPath(url)) : null;
       if (file === null) return nextLoad(url, context);
       const text = readFileSync(file.file, "utf8");
       return file.origin === "seatrial" ? loadModel(file, text) : loadScript(file, text, nextLoad(url, context).format);
@@ -34,16 +36,18 @@ export async function instrumentThread(settings: CoverageSettings): Promise<Thre
   return new (await import("./meter.ts")).ThreadCoverage(selection);
 }
 
-/** The published package measures the sources of its models, as a checkout does, rather than the files in `dist`. */
 function loadModel(file: SourceFile, text: string): LoadFnOutput {
-  const source = cachedText(["code", file.path, text], () => {
-    const code = instrumentForCoverage(file, text);
-    if (!IS_COMPILED) return code;
-    const { transformSync }: typeof import("oxc-transform") = createRequire(import.meta.url)("oxc-transform");
-    const typescript = { onlyRemoveTypeImports: true, rewriteImportExtensions: true };
-    return transformSync(file.path, code, { typescript }).code;
-  });
-  return { format: IS_COMPILED ? "module" : "module-typescript", source, shortCircuit: true };
+  const source = cachedText(["code", file.path, text], () => instrumentForCoverage(file, text));
+  return { format: "module-typescript", source, shortCircuit: true };
+}
+
+/** A package measures the sources of its models, as a checkout does. */
+function compileModel(url: string): string {
+  const path = sourceOfModule(url);
+  const [file, text] = [selectModel(path), readSource(path)];
+  return cachedText(["compiled", url, text], () =>
+    compileForPackage(url, file ? instrumentForCoverage(file, text) : text),
+  );
 }
 
 /** The result has no `responseURL`, because tsx would then read a CommonJS file from the disk again. */

@@ -8,6 +8,7 @@ import { withoutQuotedSource } from "../../engine/narration/credentials.ts";
 import { isTooDeep, TOO_DEEP_MESSAGE } from "../../engine/simulator/nesting.ts";
 import { describeFsError } from "../../os/files.ts";
 import { HEAP_PER_BYTE, inputBytesMax, readInput } from "../../os/input-size.ts";
+import { archivedText } from "../../os/own-files.ts";
 import { checkDocumentText } from "./document-limits.ts";
 import { isInLibrary, parseLibraryYaml } from "./library-yaml.ts";
 import { readOctalsInObjects } from "./octals.ts";
@@ -192,7 +193,7 @@ export function readDocumentAs(file: string, content: string): SourceDocument {
 
 /** Reads a text file in UTF-8 or UTF-16. Throws UsageError when it is too large, or cannot be read. */
 export function readText(file: string, content = "a file"): string {
-  return asUsage(() => readInput(file, { content, heapPerByte: HEAP_PER_BYTE.json }));
+  return archivedText(file) ?? asUsage(() => readInput(file, { content, heapPerByte: HEAP_PER_BYTE.json }));
 }
 
 /** Returns the suite that a JSON file names in its first field, without reading the rest, which may be incomplete. */

@@ -1,7 +1,5 @@
-/** Reads seatrial's own thousand scenarios, bugs and findings with js-yaml, which is several times as fast as yaml. */
-import { createRequire } from "node:module";
 import { join, resolve, sep } from "node:path";
-import type * as JsYaml from "js-yaml";
+import { CORE_SCHEMA, defineScalarTag, load, NOT_RESOLVED } from "js-yaml";
 import { PROJECT_ROOT } from "./project.ts";
 
 const LIBRARY = join(PROJECT_ROOT, "scenarios") + sep;
@@ -29,9 +27,6 @@ export function parseLibraryYaml(text: string): unknown {
 }
 
 function createParser(): (text: string) => unknown {
-  const { CORE_SCHEMA, defineScalarTag, load, NOT_RESOLVED } = createRequire(import.meta.url)(
-    "js-yaml",
-  ) as typeof JsYaml;
   const decimal = defineScalarTag("tag:yaml.org,2002:int", {
     implicit: true,
     resolve: (text) => (isDecimal(text) ? Number(text) : NOT_RESOLVED),

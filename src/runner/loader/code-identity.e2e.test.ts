@@ -3,7 +3,7 @@ import { expect, onTestFinished, test } from "vitest";
 import { Repository } from "../../../test/repository.ts";
 import "../../programs/sandbox/for-runner.ts";
 import { bundleProgram } from "../../programs/sandbox/node/bundle.ts";
-import { archiveSources, hashSeatrial, identifyCode } from "./code-identity.ts";
+import { hashSeatrial, identifyCode } from "./code-identity.ts";
 
 const FILES: Readonly<Record<string, string>> = {
   "app/simulation.ts": 'import "seatrial";\nimport "./machine.js";\nimport "lib";\nimport "pad";\nimport("absent");\n',
@@ -56,12 +56,9 @@ test("seatrial's hash depends on its models, and not on their tests", () => {
   expect(hashWith("2", "1")).not.toBe(hashWith("1", "1"));
 });
 
-test("the hash of the archived sources counts only if `src` is absent", () => {
-  const project = projectWith({ "src/index.ts": "1", "src/a.ts": "1", "dist/src/index.js": "1" });
-  const built = hashSeatrial(project.top);
-  archiveSources(project.top);
-  rmSync(project.at("src/a.ts"));
-  expect(hashSeatrial(project.top)).not.toBe(built);
+test("the recorded hash of a package counts only if `src` is absent", () => {
+  const project = projectWith({ "src/index.ts": "1", "dist/sources.hash": "recorded" });
+  expect(hashSeatrial(project.top)).not.toBe("recorded");
   rmSync(project.at("src/index.ts"));
-  expect(hashSeatrial(project.top)).toBe(built);
+  expect(hashSeatrial(project.top)).toBe("recorded");
 });

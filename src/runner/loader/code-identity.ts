@@ -1,11 +1,11 @@
 /** Identifies the code that a campaign runs. The identity is the same on every machine and in every folder. */
 import { createHash } from "node:crypto";
-import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
-import process from "node:process";
 import { loadedSandbox } from "../../engine/harness/suite/sandbox.ts";
 import { filesBelow, isDirectory, pathFrom } from "../../os/files.ts";
-import { PROJECT_ROOT, SOURCE_ARCHIVE } from "../files/project.ts";
+import { SOURCES_HASH } from "../../os/own-files.ts";
+import { PROJECT_ROOT } from "../files/project.ts";
 import { type ProjectCode, traceProject } from "./imports.ts";
 
 /**
@@ -58,37 +58,17 @@ export function ownSourcesHash(): string {
   return ownHash;
 }
 
-/** The file in which a package has the hash of its archived sources. */
-const ARCHIVE_HASH = "dist/src.hash";
-
 /** Hashes the sources of the checkout or package of seatrial in `root`. */
 export function hashSeatrial(root: string): string {
-  const isArchived = !existsSync(join(root, "src/index.ts")) && existsSync(join(root, ARCHIVE_HASH));
-  const ofSrc = isArchived ? readFileSync(join(root, ARCHIVE_HASH), "utf8") : hashFiles(root, sourcesIn(root, "src"));
-  const others = ["models", "properties", "examples"].flatMap((name) => sourcesIn(root, name));
-  return createHash("sha256").update(ofSrc).update(hashFiles(root, others)).digest("hex").slice(0, 12);
+  const recorded = join(root, SOURCES_HASH);
+  if (!existsSync(join(root, "src/index.ts")) && existsSync(recorded)) return readFileSync(recorded, "utf8");
+  const files = ["src", "models", "properties", "examples"].flatMap((name) => sourcesIn(root, name));
+  return hashFiles(root, files);
 }
 
 /** Hashes the compiled code of the package in `root`. */
 export function hashCompiled(root: string): string {
   return hashFiles(root, sourcesIn(root, "dist"));
-}
-
-/** A text edit must change a file that its suite uses, and no suite uses these folders. */
-const OUTSIDE_SUITES = /^src\/(cli|init|runner|kubernetes\/(check|play|schedule|serve))\//;
-
-/** Writes the archive of `src` and its hash for the package in `top`. The build calls it. */
-export function archiveSources(top: string): void {
-  const root = resolve(top);
-  const files = sourcesIn(root, "src");
-  writeFileSync(join(root, ARCHIVE_HASH), hashFiles(root, files));
-  const paths = files
-    .map((file) => pathFrom(root, file))
-    .filter((path) => path.endsWith(".ts") && !OUTSIDE_SUITES.test(path));
-  const texts = Object.fromEntries(paths.map((path) => [path, readFileSync(join(root, path), "utf8")]));
-  const { brotliCompressSync, constants } = process.getBuiltinModule("node:zlib");
-  const params = { [constants.BROTLI_PARAM_QUALITY]: 10, [constants.BROTLI_PARAM_LGWIN]: 24 };
-  writeFileSync(join(root, SOURCE_ARCHIVE), brotliCompressSync(JSON.stringify(texts), { params }));
 }
 
 function sourcesIn(root: string, name: string): readonly string[] {

@@ -1,9 +1,12 @@
 import { existsSync, realpathSync } from "node:fs";
 import { isBuiltin } from "node:module";
-import { dirname, join, relative, resolve } from "node:path";
+import { dirname, isAbsolute, join, resolve } from "node:path";
+import { pathToFileURL } from "node:url";
 import type { BuildFailure, BuildOptions, Metafile, Plugin } from "esbuild";
+import { archivedText } from "../../os/own-files.ts";
 import { readDocument } from "../files/document.ts";
-import { bundledFileOf, IS_COMPILED, isOwnCode, PROJECT_ROOT } from "../files/project.ts";
+import { IS_COMPILED, isOwnCode, PROJECT_ROOT } from "../files/project.ts";
+import { importsInPackage, packagedLibrary, sourceOfModule } from "./chunks.ts";
 
 /** Reads a simulation file as a module that imports the file's `code`. */
 const SIMULATION_FILES: Plugin = {
@@ -20,22 +23,26 @@ const SIMULATION_FILES: Plugin = {
 };
 
 /**
- * Lets a bundle of a package consist of the compiled modules of `src`, and of the sources of models and properties.
- * Pages show those sources, coverage measures them, and seeded bugs edit them.
+ * Lets a bundle consist of seatrial's sources in a package too, and not of its chunks. Pages show those sources, coverage
+ * measures them, and seeded bugs edit them.
  */
-export const MODEL_SOURCES: Plugin = {
-  name: "model sources",
+export const OWN_SOURCES: Plugin = {
+  name: "own sources",
   setup(build) {
     if (!IS_COMPILED) return;
-    build.onResolve({ filter: /^(\.\.\/)+(models|properties)\/.*\.js$/ }, ({ path, resolveDir }) => {
-      const inDist = relative(join(PROJECT_ROOT, "dist"), resolve(resolveDir, path));
-      return /^(models|properties)[/\\]/.test(inDist)
-        ? { path: join(PROJECT_ROOT, inDist.replace(/js$/, "ts")) }
-        : null;
+    build.onResolve({ filter: /\.(?:tsx?|mjs)$/ }, ({ path, importer }) => {
+      const file = isAbsolute(path) || path.startsWith(".") ? resolve(importer, "..", path) : "";
+      return archivedText(file) === undefined ? null : { path: file };
     });
-    build.onResolve({ filter: /^(\.\.\/)+src\/.*\.ts$/ }, ({ path, resolveDir }) => {
-      const file = resolve(resolveDir, path);
-      return isOwnCode(file) ? { path: bundledFileOf(file) } : null;
+    build.onResolve({ filter: /^[\w@]/ }, ({ path, importer }) => {
+      const library = isOwnCode(importer) ? packagedLibrary(path) : undefined;
+      return library === undefined ? null : { path: library };
+    });
+    build.onLoad({ filter: /\.(?:tsx?|m?js)$/ }, ({ path }) => {
+      const url = pathToFileURL(path).href;
+      const isEntryPoint = importsInPackage(url) !== undefined;
+      const contents = isEntryPoint ? `export * from ${JSON.stringify(sourceOfModule(url))};` : archivedText(path);
+      return contents === undefined ? null : { contents, loader: "default", resolveDir: PROJECT_ROOT };
     });
   },
 };

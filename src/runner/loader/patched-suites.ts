@@ -2,10 +2,10 @@ import { fileURLToPath } from "node:url";
 import { applyEdits, type Patch } from "../../engine/harness/edits/bugs.ts";
 import type { Variant } from "../../engine/harness/edits/variant.ts";
 import type { AnySuite } from "../../engine/harness/suite/suite.ts";
-import { pathFrom } from "../../os/files.ts";
-import { moduleOf, PROJECT_ROOT, readSource } from "../files/project.ts";
+import { readSource } from "../../os/own-files.ts";
+import { moduleOf } from "../files/project.ts";
 import { sourcesOfBaseTest } from "./base-test.ts";
-import { compileForPackage } from "./compile.ts";
+import { compileForPackage } from "./chunks.ts";
 import { prepareEdition, unusedEdits } from "./hooks/edits.mjs";
 import { applyRealComponents } from "./real-components.ts";
 import { loadSuites, suiteNamed } from "./suites.ts";
@@ -80,7 +80,7 @@ export class PatchedSuites {
 export async function loadVariant(variant: Variant, names: readonly string[] = []): Promise<readonly AnySuite[]> {
   const { patches = [] } = variant;
   if (patches.length === 0) return loadWithQuery(variant, names, "");
-  const { suites, unused } = await loadEdition(variant, names, Object.fromEntries(await modulesWith(patches)));
+  const { suites, unused } = await loadEdition(variant, names, modulesWith(patches));
   if (unused.length === 0) return suites;
   throw new Error(
     `${patches.map((patch) => patch.name).join(", ")}: edits files that suite ${names.join(", ")} does not use: ${unused.join(", ")}`,
@@ -100,16 +100,12 @@ async function loadWithQuery(variant: Variant, names: readonly string[], query: 
 }
 
 /** The code of the modules that patches edit, by the URL that they are loaded from. In a checkout, it is TypeScript. */
-async function modulesWith(patches: readonly Patch[]): Promise<ReadonlyMap<string, string>> {
-  const modules = new Map<string, string>();
-  for (const [file, source] of patchedSources(patches)) {
+function modulesWith(patches: readonly Patch[]): Readonly<Record<string, string>> {
+  const modules = [...patchedSources(patches)].map(([file, source]) => {
     const url = moduleOf(file);
-    modules.set(
-      url,
-      url === file ? source : await compileForPackage(source, pathFrom(PROJECT_ROOT, fileURLToPath(file))),
-    );
-  }
-  return modules;
+    return [url, url === file ? source : compileForPackage(url, source)];
+  });
+  return Object.fromEntries(modules);
 }
 
 /**

@@ -1,13 +1,14 @@
 /** Decides which files are mutated, and which of their mutants are tried. */
 
-import { existsSync, readFileSync, realpathSync } from "node:fs";
+import { readFileSync, realpathSync } from "node:fs";
 import { isAbsolute, join, sep } from "node:path";
 import type { Bounds } from "../../engine/explorer/types.ts";
 import type { MutatedFile } from "../../engine/harness/results/mutation.ts";
 import type { AnySuite } from "../../engine/harness/suite/suite.ts";
 import { joinNames } from "../../engine/narration/text.ts";
 import { compareText } from "../../engine/simulator/collections.ts";
-import { displayPath, isFile } from "../../os/files.ts";
+import { canonicalPath, displayPath, isFile } from "../../os/files.ts";
+import { pathExists, readSource } from "../../os/own-files.ts";
 import { planCampaign, type RunOptions } from "../commands/run.ts";
 import { planVerification, SEARCH_BYTES_MAX } from "../commands/verify.ts";
 import { findModule, listImports, listModelsOf, listProgramFiles } from "../coverage/files.ts";
@@ -126,7 +127,7 @@ function mutatedBefore({ mutants, kills }: EarlierReport, all: readonly Candidat
 
 function readMutants({ origin, path, file }: SourceFile): readonly PlannedMutant[] {
   try {
-    return mutantsOf({ origin, path, file }, readFileSync(file, "utf8"));
+    return mutantsOf({ origin, path, file }, readSource(file));
   } catch (error) {
     throw error instanceof SyntaxError ? new UsageError(error.message) : error;
   }
@@ -214,9 +215,9 @@ function chooseFiles(
   const wanted = new Set(paths === undefined ? all : []);
   for (const path of paths ?? []) {
     // In a project that has installed seatrial, `models/raft` is in the package.
-    const found = [path, join(PROJECT_ROOT, path)].find(existsSync);
+    const found = [path, join(PROJECT_ROOT, path)].find(pathExists);
     if (found === undefined) throw new UsageError(`--files ${path}: no such file or directory`);
-    const real = realpathSync(found);
+    const real = canonicalPath(found);
     const matching = all.filter(({ file }) => file === real || file.startsWith(real + sep));
     if (matching.length === 0)
       throw new UsageError(`--files ${path}: the suites import no code from there, or coverage excludes it`);

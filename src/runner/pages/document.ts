@@ -1,9 +1,9 @@
 /** The HTML document around the script of a page. */
 import { createHash } from "node:crypto";
-import { readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { escapeXml } from "../../engine/reporters/junit.ts";
-import { bundledFileOf, PROJECT_ROOT } from "../files/project.ts";
+import { readOwnFile } from "../../os/own-files.ts";
+import { PROJECT_ROOT } from "../files/project.ts";
 import { bundleScript } from "./script.ts";
 
 export interface DocumentOptions {
@@ -22,7 +22,7 @@ export function renderDocument(title: string, script: string, content: object, o
     "src/runner/web/app/run.css",
     ...(options.style ? [options.style] : []),
   ];
-  const style = sheets.map((sheet) => readFileSync(resolve(PROJECT_ROOT, sheet), "utf8")).join("");
+  const style = sheets.map((sheet) => readOwnFile(sheet)).join("");
   const data = JSON.stringify(content).replace(/</g, "\\u003c");
   const hashOf = (text: string) => `'sha256-${createHash("sha256").update(text).digest("base64")}'`;
   const policy = `default-src 'none'; script-src ${hashOf(script)}; style-src ${hashOf(style)}; ${options.policy ?? ""}`;
@@ -45,7 +45,7 @@ export const PAGE_DATA = 'JSON.parse(document.getElementById("data").textContent
 
 /** Returns the quoted specifier by which a script imports a file. A relative path starts at seatrial's own folder. */
 export function specifierOf(path: string): string {
-  return JSON.stringify(bundledFileOf(resolve(PROJECT_ROOT, path)));
+  return JSON.stringify(resolve(PROJECT_ROOT, path));
 }
 
 /** Bundles a script that passes the page's content to the function `start` of a module. */

@@ -6,6 +6,7 @@ import type { Plugin } from "esbuild";
 import { loadedSandbox, type ProgramLocation } from "../../engine/harness/suite/sandbox.ts";
 import type { Redactor } from "../../engine/narration/redactor.ts";
 import { filesBelow, isDirectory, isFile } from "../../os/files.ts";
+import { isFolder, pathExists, readSource } from "../../os/own-files.ts";
 import { PROJECT_ROOT } from "../files/project.ts";
 import type { PackedSources, SourceFile, SourceFunction } from "../web/code/sources.ts";
 
@@ -20,7 +21,7 @@ export interface PageFile extends SourceFile {
  * Matches the files of seatrial whose code a page shows: the properties and the models' logic. Data structures and
  * object helpers would only distract from them.
  */
-const WITH_RULES = /^(dist\/)?(properties\/|models\/(?!kernel\/|machinery\/(?!client\/)))/;
+const WITH_RULES = /^(properties\/|models\/(?!kernel\/|machinery\/(?!client\/)))/;
 
 const SOURCE = /\.([cm]?[jt]sx?|json|txt|go)$/;
 
@@ -110,7 +111,7 @@ export async function userFilesOf(modules: readonly string[], redactor: Redactor
 }
 
 function readUserFile(path: string, redactor: Redactor): UserFile | null {
-  const file = SOURCE.test(path) ? pageFileOf(path, readFileSync(path, "utf8")) : null;
+  const file = SOURCE.test(path) ? pageFileOf(path, readSource(path)) : null;
   return file && { ...file, mayHoldSecret: WRITES_SECRET.test(file.text) || redactor.finds(file.text) };
 }
 
@@ -138,7 +139,10 @@ export function filesOfRun(
   const named = [...new Set(names)].flatMap((name) =>
     [...places, ...(WITH_RULES.test(name) ? [{ prefix: "", root: PROJECT_ROOT }] : [])]
       .map(({ prefix, root }) => ({ name, prefix, root, path: resolve(root, name.slice(prefix.length)) }))
-      .filter(({ prefix, root, path }) => name.startsWith(prefix) && pathBelow(root, path) !== null && isFile(path))
+      .filter(
+        ({ prefix, root, path }) =>
+          name.startsWith(prefix) && pathBelow(root, path) !== null && pathExists(path) && !isFolder(path),
+      )
       .slice(0, 1),
   );
   const further = [...new Set(programs.flatMap((program) => loadedSandbox()?.listFiles(program) ?? []))]

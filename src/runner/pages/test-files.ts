@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import type { Plugin } from "esbuild";
-import { bundledFileOf, PROJECT_ROOT } from "../files/project.ts";
+import { PROJECT_ROOT } from "../files/project.ts";
 import { WITHOUT_RUNNER } from "../loader/hooks/vitest-hooks.mjs";
 
 /** The esbuild namespace of the modules that stand in for Node's. A page does not show their code. */
@@ -14,9 +14,9 @@ const NAMESPACE = `${STAND_IN_NAMESPACE}-vitest`;
 export const withoutTests: Plugin = {
   name: "without-tests",
   setup(bundler) {
-    const entry = bundledFileOf(join(PROJECT_ROOT, "src/vitest.ts"));
-    const inPage = bundledFileOf(join(PROJECT_ROOT, "src/vitest-in-page.ts"));
-    bundler.onLoad({ filter: /src[\\/]vitest\.[jt]s$/ }, ({ path }) =>
+    const entry = join(PROJECT_ROOT, "src/vitest.ts");
+    const inPage = join(PROJECT_ROOT, "src/vitest-in-page.ts");
+    bundler.onLoad({ filter: /src[\\/]vitest\.ts$/ }, ({ path }) =>
       path === entry ? { contents: `export * from ${JSON.stringify(inPage)};` } : undefined,
     );
     bundler.onResolve({ filter: /^vitest$/ }, ({ path, resolveDir, namespace }) =>

@@ -1,6 +1,6 @@
-import { readFileSync } from "node:fs";
 import { type FileCoverage, SourceMismatchError } from "../../engine/harness/results/code-coverage.ts";
 import type { FileHits } from "../../instrumentation/counters.ts";
+import { readSource } from "../../os/own-files.ts";
 import { layoutOf } from "../coverage/instrument.ts";
 import { listModels } from "../coverage/selection.ts";
 
@@ -31,7 +31,7 @@ export function packHits(hits: readonly FileHits[]): PackedHits {
  *   another version
  */
 export function prepareLayouts(): (hits: readonly FileHits[]) => readonly FileHits[] {
-  const models = new Map(listModels().map((file) => [file.path, { file, source: readFileSync(file.file, "utf8") }]));
+  const models = new Map(listModels().map((file) => [file.path, { file, source: readSource(file.file) }]));
   return (hits) =>
     hits.map(({ layout, counts }) => {
       const { origin, path, sourceHash } = JSON.parse(layout) as FileCoverage;

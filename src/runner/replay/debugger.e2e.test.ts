@@ -1,6 +1,6 @@
 import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
+import { fileURLToPath, pathToFileURL } from "node:url";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { inProcess, Reports } from "../../../test/cli.ts";
 import { Debuggee, type Place } from "../../../test/inspector.ts";
@@ -76,7 +76,9 @@ describe.each([
     const locals = await debuggee.evaluate(stop, "({ event, process: processId, kind: input.kind, from: input.from })");
     const place = await stepIntoMachine(debuggee);
     expect(place.url).toMatch(/(?<!\/dist)\/models\/raft\/[\w-]+\.ts$/);
-    expect(sourceAt(place)).toMatch(/input/);
+    // A package has the source only in its map.
+    const url = pathToFileURL(PROJECT_ROOT + place.url.slice(place.url.lastIndexOf("/models/"))).href;
+    expect(sourceAt({ ...place, url })).toMatch(/input/);
     expect(await debuggee.finish()).toBe(0);
     // The trace comes from a second run, in a worker.
     const events = debuggee.output.match(/^\{"event":2,.*/gm)!.map((line) => JSON.parse(line));

@@ -7,8 +7,9 @@ import { printable } from "../../engine/narration/text.ts";
 import type { BeforeEvent } from "../../engine/simulator/trace.ts";
 import { UsageError } from "../files/usage-error.ts";
 import { warn } from "../files/writing.ts";
+import { compileForPackage, separateChunks } from "../loader/chunks.ts";
 import { acceptEdits } from "../loader/hooks/edits.mjs";
-import { isCheckout, registerHooks } from "../loader/hooks/typescript.mjs";
+import { isCheckout } from "../loader/hooks/typescript.mjs";
 import { PatchedSuites } from "../loader/patched-suites.ts";
 import { outsidePromiseJobs } from "../scenarios/outside-promises.ts";
 import { ViolationAttributor } from "../tasks/attribution.ts";
@@ -33,7 +34,7 @@ export class DebugSession {
         );
       waitForDebugger();
     }
-    if (!isCheckout) registerHooks("./model-source-hooks.mjs");
+    if (!isCheckout) separateChunks(/^(?:models|properties)\//, compileForPackage);
     acceptEdits();
   }
 

@@ -1,9 +1,8 @@
-/** The short replay commands that a terminal gets. They name a failure file, and so work only on this machine. */
-import { existsSync } from "node:fs";
 import { decodeVariant } from "../../engine/harness/edits/variant.ts";
 import type { ViolationRow } from "../../engine/harness/results/result.ts";
 import type { TextOptions } from "../../engine/reporters/screen/layout.ts";
 import { isReadAtTerminal } from "../../os/ci.ts";
+import { pathExists } from "../../os/own-files.ts";
 import { readScenarioDocument } from "../files/document.ts";
 import { commandLine, projectPath } from "../scenarios/failure-files.ts";
 import { findModules } from "../scenarios/named-modules.ts";
@@ -31,7 +30,7 @@ export function isUnshrunk({ run, shrinkExecutions, shrinkStoppedBy }: Violation
 /** For safety, `replay` takes no checkout from a file, and no module outside the project. */
 function isSelfContained(file: string): boolean {
   try {
-    if (!existsSync(file)) return false;
+    if (!pathExists(file)) return false;
     const document = readScenarioDocument(file);
     const { real } = decodeVariant((document.value as { modules?: string[] }).modules ?? []);
     const hasOwnSource = real.some(({ checkout, release }) => (checkout ?? release) !== undefined);

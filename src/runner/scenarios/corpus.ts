@@ -1,4 +1,3 @@
-import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
 import process from "node:process";
 import { isSearchCorpus } from "../../engine/formats/scenario.ts";
@@ -10,6 +9,7 @@ import type { Scenario } from "../../engine/harness/suite/scenario.ts";
 import type { AnySuite } from "../../engine/harness/suite/suite.ts";
 import { joinNames, printable } from "../../engine/narration/text.ts";
 import { displayPath } from "../../os/files.ts";
+import { isFolder, namesIn, pathExists, readSource } from "../../os/own-files.ts";
 import { readScenarioDocument } from "../files/document.ts";
 import { libraryRoots } from "../files/project.ts";
 import { UsageError } from "../files/usage-error.ts";
@@ -37,8 +37,8 @@ export function namedScenarioFiles(suite: AnySuite): readonly string[] {
 /** Whether the name or the text of a file suggests a regression test. This is much faster than parsing the file. */
 export function mayBeRegression(file: string): boolean {
   if (basename(file).startsWith("regression-")) return true;
-  const bytes = /\.ya?ml$/.test(file) ? readFileSync(file) : "";
-  return bytes.includes("regressionOf") || bytes.includes(REPLAYED_TITLE);
+  const text = /\.ya?ml$/.test(file) ? readSource(file) : "";
+  return text.includes("regressionOf") || text.includes(REPLAYED_TITLE);
 }
 
 function namesRealComponents(file: string): boolean {
@@ -130,23 +130,22 @@ export function corpusAtPaths(suites: readonly AnySuite[], paths: readonly strin
 /** The files at paths that the user names: files, or directories of YAML and JSON files. */
 export function filesAt(paths: readonly string[]): readonly string[] {
   return paths.flatMap((path) => {
-    if (!existsSync(path)) throw new UsageError(`${path}: cannot be read: there is no such file or directory`);
-    if (!statSync(path).isDirectory()) return [path];
+    if (!pathExists(path)) throw new UsageError(`${path}: cannot be read: there is no such file or directory`);
+    if (!isFolder(path)) return [path];
     const files = filesIn(path, SCENARIO_FILE);
     if (files.length > 0) return files;
-    const below = readdirSync(path, { withFileTypes: true }).find((entry) => entry.isDirectory());
+    const below = namesIn(path).find((name) => isFolder(join(path, name)));
     const hint =
-      below === undefined ? "" : `; subdirectories are not searched, so name one, such as ${join(path, below.name)}`;
+      below === undefined ? "" : `; subdirectories are not searched, so name one, such as ${join(path, below)}`;
     throw new UsageError(`${path}: expected a directory with .yaml or .json files in it${hint}`);
   });
 }
 
 /** The files of a directory whose names match, sorted by name. */
 export function filesIn(directory: string, name: RegExp): readonly string[] {
-  if (!existsSync(directory) || !statSync(directory).isDirectory()) return [];
-  return readdirSync(directory)
+  if (!isFolder(directory)) return [];
+  return namesIn(directory)
     .filter((file) => name.test(file))
-    .sort()
     .map((file) => join(directory, file));
 }
 

@@ -4,7 +4,7 @@ import { type MachineTypes, StepEffects } from "../../../models/kernel/index.ts"
 import type { TracedStep } from "../../engine/narration/causes.ts";
 import type { Frame } from "../../engine/narration/frames.ts";
 import { Inspector } from "./inspector.ts";
-import { captureStack, fileOf, framesOf } from "./stacks.ts";
+import { captureStack, framesOf, functionAt } from "./stacks.ts";
 import { repeatStep } from "./step-code.ts";
 import type { StepPart } from "./work-log.ts";
 
@@ -104,16 +104,13 @@ export class CallRecorder {
   /** Returns the named functions that have run since the last call. */
   #take(): readonly Callee[] {
     const { result } = this.#session.ask<Profiler.TakePreciseCoverageReturnType>("Profiler.takePreciseCoverage");
-    return result.flatMap(({ scriptId, url, functions }) => {
-      const file = fileOf(url);
-      if (file === null) return [];
-      return functions
-        .filter(({ functionName, ranges }) => ranges[0]!.count > 0 && NAME.test(functionName))
-        .map(({ functionName, ranges }) => {
-          const { startOffset, endOffset } = ranges[0]!;
-          return { name: functionName, file, scriptId, offset: startOffset, length: endOffset - startOffset };
-        });
-    });
+    return result.flatMap(({ scriptId, url, functions }) =>
+      functions.flatMap(({ functionName, ranges }) => {
+        const { count, startOffset: offset, endOffset } = ranges[0]!;
+        const found = count > 0 && NAME.test(functionName) ? functionAt(url, { offset }, functionName) : null;
+        return found === null ? [] : { ...found, scriptId, offset, length: endOffset - offset };
+      }),
+    );
   }
 
   /** Returns the first results of some functions. `order` is that of their first returns. */

@@ -10,7 +10,6 @@ import { decode } from "../../engine/harness/suite/schema.ts";
 import type { AnySuite } from "../../engine/harness/suite/suite.ts";
 import { storyLines } from "../replay/report.ts";
 import { replayScenario } from "../tasks/replay.ts";
-import { sourceLineOf } from "./stacks.ts";
 
 interface Relay {
   config: { next: string | null };
@@ -207,12 +206,4 @@ describe("the short story", () => {
     const kept = noLostWrites<Relay>(writeOf, stored);
     expect(explain(kept, forgetful as never).checkedAt).toBe(`src/runner/story/${placeOf("const kept =")}`);
   });
-});
-
-test("a line of a compiled model is found in its source", () => {
-  const source =
-    "/** A rule. */\nfunction a(x: X) {\n  push(x);\n}\n\nfunction b(x: X) {\n  if (x) push(x!);\n  use(x as Y);\n}";
-  const compiled = "function a(x) {\n    push(x);\n}\nfunction b(x) {\n    if (x)\n        push(x);\n    use(x);\n}";
-  const find = (name: string, line: number) => sourceLineOf({ name, file: "", line }, compiled, source);
-  expect([find("a", 2), find("b", 6), find("b", 7), find("b", 9), find("", 9)]).toEqual([3, 7, 8, 6, null]);
 });

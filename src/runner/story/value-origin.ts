@@ -4,7 +4,7 @@ import { isObject } from "../../../models/kernel/index.ts";
 import type { TracedStep } from "../../engine/narration/causes.ts";
 import type { Frame } from "../../engine/narration/frames.ts";
 import { Inspector, mayInspect } from "./inspector.ts";
-import { captureStack, fileOf, framesOf } from "./stacks.ts";
+import { captureStack, framesOf, functionAt } from "./stacks.ts";
 import { repeatStep } from "./step-code.ts";
 
 /** The number of statements after which the search gives up. Each pause takes several milliseconds. */
@@ -69,7 +69,8 @@ function findReturn(step: TracedStep, { field, value }: Omit<ValueOrigin, "frame
       return;
     }
     returns = returns.filter(({ depth }) => depth <= frames.length);
-    if (returnValue.value === value && functionName !== "" && fileOf(urls.get(location.scriptId) ?? "") !== null)
+    const url = urls.get(location.scriptId) ?? "";
+    if (returnValue.value === value && functionName !== "" && functionAt(url, location, functionName) !== null)
       returns.push({ depth: frames.length, stack: captureStack() });
   };
   inspector.on("Debugger.scriptParsed", ({ params }) => urls.set(params.scriptId, params.url));

@@ -9,6 +9,7 @@ import { scenarioRedactor, secretsOf, suiteRedactor } from "../../engine/harness
 import type { AnySuite } from "../../engine/harness/suite/suite.ts";
 import { checksumOf } from "../../engine/narration/known-secrets.ts";
 import type { Redactor } from "../../engine/narration/redactor.ts";
+import { withSourcePlaces } from "../loader/chunk-places.ts";
 
 /** The fields of results that say why a run has failed. */
 const CAUSES = new Set(["explanation", "evidence", "reason", "message"]);
@@ -59,7 +60,7 @@ interface Subject {
 
 /**
  * Returns a result without secrets. A part with its own `scenario` or `run` is about that run. Scenarios
- * keep their values, because they must run again.
+ * keep their values, because they must run again. The stacks of errors get the places of their sources.
  */
 export function redacted<T>(suite: AnySuite, subject: Subject, result: T): T {
   if (!isObject(result)) return filtered(suite, subject, result, "id");
@@ -74,7 +75,7 @@ export function redacted<T>(suite: AnySuite, subject: Subject, result: T): T {
 
 /** @param redactor that of the enclosing part, which is about the same run */
 function filtered<T>(suite: AnySuite, subject: Subject, part: T, name = "", redactor?: Redactor): T {
-  if (typeof part === "string") return IDS.has(name) ? part : (redactor!.data(part) as T);
+  if (typeof part === "string") return IDS.has(name) ? part : (redactor!.data(withSourcePlaces(part)) as T);
   if (Array.isArray(part)) return part.map((item) => filtered(suite, subject, item, name, redactor)) as T;
   if (!isObject(part) || Symbol.toStringTag in part || isScenario(part) || ID_TABLES.has(name)) return part;
   const own = subjectOf(part, subject);

@@ -1,4 +1,3 @@
-import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import process from "node:process";
 import type { MessagePort } from "node:worker_threads";
@@ -18,6 +17,7 @@ import type { Redactor } from "../../engine/narration/redactor.ts";
 import { truncateMiddle } from "../../engine/narration/text.ts";
 import { createLineWriter, type LineFormat, type LineWriter, narrationOf } from "../../engine/narration/trace-lines.ts";
 import type { BeforeEvent, TraceLine } from "../../engine/simulator/trace.ts";
+import { pathExists, readSource } from "../../os/own-files.ts";
 import { PROJECT_ROOT } from "../files/project.ts";
 import { CHUNK_LENGTH, StreamedFile } from "../files/writing.ts";
 import { Explainer, type ExplainOptions } from "../story/explainer.ts";
@@ -157,8 +157,8 @@ function runNarrated(
 function definitionOf(property: Property<MachineTypes> | undefined): Frame | undefined {
   const path = `properties/${property?.id}.ts`;
   const file = join(PROJECT_ROOT, path);
-  if (property === undefined || !existsSync(file)) return undefined;
-  const line = locateProperty([{ path, text: readFileSync(file, "utf8") }], property)?.line ?? 1;
+  if (property === undefined || !pathExists(file)) return undefined;
+  const line = locateProperty([{ path, text: readSource(file) }], property)?.line ?? 1;
   return { name: "", file: path, line };
 }
 

@@ -1,7 +1,7 @@
 /** Creates the Go module from which the real components are built. */
-import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
-import { fileURLToPath } from "node:url";
+import { namesIn, PROJECT_ROOT, readSource } from "../../../os/own-files.ts";
 import { folderFor } from "../../../programs/sandbox/go/build/cache.ts";
 import { BuildRefusal } from "../../../programs/sandbox/go/build/index.ts";
 import { fetchDependencies, fetchModule } from "../../../programs/sandbox/go/modules.ts";
@@ -10,15 +10,13 @@ import { fetchDependencies, fetchModule } from "../../../programs/sandbox/go/mod
 export const PINNED_RELEASE = "1.36.3";
 
 const KUBERNETES = "k8s.io/kubernetes";
-const SOURCES = fileURLToPath(new URL("../go", import.meta.url));
+const SOURCES = join(PROJECT_ROOT, "src/kubernetes/real/go");
 const SUFFIX = ".txt";
 
 /** Returns our Go sources in a folder of `../go`, by the names of their files. */
 export function goSourcesIn(folder: string): ReadonlyMap<string, string> {
-  const names = readdirSync(join(SOURCES, folder)).filter((name) => name.endsWith(SUFFIX));
-  return new Map(
-    names.sort().map((name) => [name.slice(0, -SUFFIX.length), readFileSync(join(SOURCES, folder, name), "utf8")]),
-  );
+  const names = namesIn(join(SOURCES, folder)).filter((name) => name.endsWith(SUFFIX));
+  return new Map(names.map((name) => [name.slice(0, -SUFFIX.length), readSource(join(SOURCES, folder, name))]));
 }
 
 /**

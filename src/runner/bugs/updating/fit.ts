@@ -3,7 +3,7 @@
 import { fileURLToPath } from "node:url";
 import { applyEdits, type Edit, EditError, type Patch } from "../../../engine/harness/edits/bugs.ts";
 import { displayPath } from "../../../os/files.ts";
-import { readSource } from "../../files/project.ts";
+import { readSource } from "../../../os/own-files.ts";
 import { newlyUndeclared } from "./names.ts";
 
 /** Returns why the edits of one file do not fit its source, or null if they do. */

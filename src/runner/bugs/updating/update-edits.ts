@@ -8,9 +8,10 @@ import { isFailure } from "../../../engine/formats/scenario.ts";
 import { type Edit, EditSchema } from "../../../engine/harness/edits/bugs.ts";
 import { ONLY_REAL } from "../../../engine/harness/edits/known-findings.ts";
 import { displayPath, isFile } from "../../../os/files.ts";
+import { archivedText } from "../../../os/own-files.ts";
 import { readText, SourceDocument } from "../../files/document.ts";
 import { changedSince, readAtRevision, resolveRevision } from "../../files/git.ts";
-import { archivedSource, libraryRoots } from "../../files/project.ts";
+import { libraryRoots } from "../../files/project.ts";
 import { UsageError } from "../../files/usage-error.ts";
 import { filesAt, filesIn } from "../../scenarios/corpus.ts";
 import { editedFile } from "../catalogue.ts";
@@ -100,7 +101,7 @@ function updateGroup(
 ): readonly Edit[] | string {
   const name = edits[0]!.file;
   const found = editedFile(name, libraryRoots());
-  const archived = found === undefined ? undefined : archivedSource(found);
+  const archived = found === undefined ? undefined : archivedText(found);
   if (archived !== undefined) return whyUnfit(id, edits, archived) ?? edits;
   const source = sourceOf(name, found, renames.sources);
   if (source === undefined)

@@ -1,5 +1,5 @@
 // The library's index loads all its other algorithms, which takes several times as long.
-import { diffArrays } from "diff/lib/diff/array.js";
+import { diffArrays } from "diff";
 
 /** Returns the positions of the items of a longest common subsequence, in ascending order. */
 export function align(before: string[], after: string[]): readonly (readonly [number, number])[] {

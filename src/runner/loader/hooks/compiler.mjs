@@ -1,10 +1,10 @@
-// Compiles the sources of a checkout, and caches the results.
+// Compiles seatrial's own sources, and caches the results.
 //
 // tsx compiles users' TypeScript, but not seatrial's: its output sets the name of a closure each time one is created,
 // which takes about 5 % of the time of a run.
 import { Buffer } from "node:buffer";
 import { hash, randomUUID } from "node:crypto";
-import { readFileSync, renameSync, writeFileSync } from "node:fs";
+import { existsSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { sep } from "node:path";
 
@@ -56,7 +56,15 @@ function compile(source, file) {
     const before = Buffer.from(source).toString("utf8", 0, error.labels[0]?.start ?? 0);
     throw new SyntaxError(`${file}:${before.split("\n").length}: ${error.message}`);
   }
-  const json = JSON.stringify({ version: 3, sources: [file], names: map?.names, mappings: map?.mappings });
+  // A debugger could not read the sources of a package from its archive.
+  const sourcesContent = existsSync(file) ? undefined : [source];
+  const json = JSON.stringify({
+    version: 3,
+    sources: [file],
+    sourcesContent,
+    names: map?.names,
+    mappings: map?.mappings,
+  });
   return `${code}\n//# sourceMappingURL=data:application/json;base64,${Buffer.from(json).toString("base64")}\n`;
 }
 

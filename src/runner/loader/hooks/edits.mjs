@@ -1,4 +1,5 @@
 // Registers the hooks that edit models, and sends them questions.
+import process from "node:process";
 import { MessageChannel } from "node:worker_threads";
 import { acceptOwnSources, registerHooks } from "./typescript.mjs";
 
@@ -42,6 +43,8 @@ async function ask(question) {
  * @type {(edition: string, sources: Readonly<Record<string, string>>) => Promise<void>}
  */
 export async function prepareEdition(edition, sources) {
+  // The modules of an edition are compiled from their sources, which stacks should name.
+  process.setSourceMapsEnabled(true);
   await ask({ question: "prepare", edition, sources });
 }
 

@@ -3,6 +3,7 @@ import { spawnSync } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
 import { createAtomically, useEntry } from "../../../../os/cache-directory.ts";
+import { readOwnFile } from "../../../../os/own-files.ts";
 import { cachePath, sha256 } from "./cache.ts";
 import type { Overlay } from "./overlay.ts";
 import { BuildRefusal } from "./refusal.ts";
@@ -14,7 +15,7 @@ const COUNTERS_PACKAGE = "seatrial/counters";
 /** A part of the key of cached builds. Raise it when the choice of the counted packages changes. */
 export const COUNTING_VERSION = "2";
 
-export const countersSource = (): string => readFileSync(new URL("./counters.go.txt", import.meta.url), "utf8");
+export const countersSource = (): string => readOwnFile("src/programs/sandbox/go/build/counters.go.txt");
 
 /**
  * A block of Go code that has one coverage counter. As in Go's coverage profiles, lines and byte columns count from 1.

@@ -1,5 +1,6 @@
-import { readdirSync, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
+import { namesIn, PROJECT_ROOT, readSource } from "../../../../os/own-files.ts";
 import { HOOKS } from "../overlay/hooks.ts";
 import { libraryOverlay } from "../overlay/index.ts";
 import { sha256 } from "./cache.ts";
@@ -18,14 +19,13 @@ let hash: string | undefined;
  * the published package, with either kind of line ending.
  */
 export function libraryHash(): string {
-  const folder = new URL("../overlay/", import.meta.url);
+  const folder = join(PROJECT_ROOT, "src/programs/sandbox/go/overlay");
   hash ??= sha256(
     JSON.stringify([
       HOOKS.map(({ file, find, replacement }) => [file, String(find), replacement]),
-      readdirSync(folder)
+      namesIn(folder)
         .filter((name) => name.endsWith(".txt"))
-        .sort()
-        .map((name) => readFileSync(new URL(name, folder), "utf8").replaceAll("\r\n", "\n")),
+        .map((name) => readSource(join(folder, name)).replaceAll("\r\n", "\n")),
     ]),
   ).slice(0, 16);
   return hash;

@@ -1,5 +1,5 @@
-import { readFileSync } from "node:fs";
 import { basename } from "node:path";
+import { readOwnFile } from "../../../../os/own-files.ts";
 import { HOOKS } from "./hooks.ts";
 
 /**
@@ -24,6 +24,6 @@ export function libraryOverlay(read: (path: string) => string): Map<string, stri
     files.set(file, text.replace(find, replacement));
   }
   for (const name of EXTENDED)
-    files.set(`${name}/sim_wasip1.go`, readFileSync(new URL(`./${basename(name)}.go.txt`, import.meta.url), "utf8"));
+    files.set(`${name}/sim_wasip1.go`, readOwnFile(`src/programs/sandbox/go/overlay/${basename(name)}.go.txt`));
   return files;
 }

@@ -1,5 +1,4 @@
-// A package with the API that `syscall` has on Linux, made from the sources of the installed Go.
-import { readFileSync } from "node:fs";
+import { readOwnFile } from "../../../../../os/own-files.ts";
 import { declarationsIn, type FunctionDeclaration, functionsIn } from "../source.ts";
 import { gapBody } from "./gaps.ts";
 
@@ -11,7 +10,7 @@ export const LINUX_SYSCALL = "seatrial/linux/syscall";
 
 /** Returns the name and source of the hand-written Go files that implement the simulated system calls. */
 export function simulatedCalls(): readonly (readonly [name: string, source: string])[] {
-  const read = (name: string) => readFileSync(new URL(`./${name}.txt`, import.meta.url), "utf8");
+  const read = (name: string) => readOwnFile(`src/programs/sandbox/go/build/linux/${name}.txt`);
   return ["system-calls.go", "polling.go"].map((name) => [name, read(name)]);
 }
 

@@ -1,0 +1,92 @@
+/**
+ * Reads seatrial's own sources and scenarios. A package has them only in archives, but they keep the paths that they have
+ * in a checkout. For all other paths, these functions ask the disk.
+ */
+import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { basename, dirname, join, resolve, sep } from "node:path";
+import { fileURLToPath } from "node:url";
+import { type ParsedTarFileItem, parseTar } from "nanotar";
+import { isDirectory } from "./files.ts";
+
+/** Whether seatrial runs from the published package, which has its compiled modules in `dist`. */
+export const IS_COMPILED = import.meta.url.endsWith(".js");
+
+/** The directory of seatrial itself. */
+export const PROJECT_ROOT = resolve(fileURLToPath(new URL(IS_COMPILED ? "../../../" : "../../", import.meta.url)));
+
+/** The file in which a package has the hash of its sources. */
+export const SOURCES_HASH = "dist/sources.hash";
+
+/** The folders of which a package has an archive each. */
+export const ARCHIVED_FOLDERS = ["models", "properties", "scenarios", "src"];
+
+/** Returns the path of the archive for a folder of the package. */
+export function archivePath(folder: string): string {
+  return join(PROJECT_ROOT, "dist/archives", `${folder}.tar.gz`);
+}
+
+/** The files of an archive, and the names in each of its folders, by their absolute paths. */
+interface Archive {
+  readonly files: ReadonlyMap<string, ParsedTarFileItem>;
+  readonly folders: ReadonlyMap<string, ReadonlySet<string>>;
+}
+
+const archives = new Map<string, Archive>();
+
+function openArchive(folder: string): Archive {
+  return archives.getOrInsertComputed(folder, () => {
+    const { gunzipSync } = process.getBuiltinModule("node:zlib");
+    // The parser needs the bytes at the start of their own buffer.
+    const items = parseTar(new Uint8Array(gunzipSync(readFileSync(archivePath(folder)))));
+    const files = new Map(items.map((item) => [join(PROJECT_ROOT, folder, item.name), item]));
+    const folders = new Map<string, Set<string>>();
+    for (const file of files.keys())
+      for (let path = file; path !== PROJECT_ROOT; path = dirname(path))
+        folders.getOrInsertComputed(dirname(path), () => new Set()).add(basename(path));
+    return { files, folders };
+  });
+}
+
+function archiveOf(path: string): Archive | undefined {
+  if (!IS_COMPILED) return undefined;
+  const name = ARCHIVED_FOLDERS.find((one) => (resolve(path) + sep).startsWith(join(PROJECT_ROOT, one, sep)));
+  return name === undefined ? undefined : openArchive(name);
+}
+
+/** Returns the text of a file, or undefined if it is not in an archive of the package. */
+export function archivedText(path: string): string | undefined {
+  return archiveOf(path)?.files.get(resolve(path))?.text;
+}
+
+/** Returns a file that describes the code of a package, such as a source map, by its path in `dist`. */
+export function buildRecord(path: string): string | undefined {
+  return openArchive("dist").files.get(join(PROJECT_ROOT, "dist", path))?.text;
+}
+
+export function readSource(path: string): string {
+  return archivedText(path) ?? readFileSync(path, "utf8");
+}
+
+/** Reads a file by its path in a checkout. */
+export function readOwnFile(path: string): string {
+  return readSource(join(PROJECT_ROOT, path));
+}
+
+export function pathExists(path: string): boolean {
+  return archiveOf(path)?.files.has(resolve(path)) === true || isFolder(path) || existsSync(path);
+}
+
+export function isFolder(path: string): boolean {
+  return archiveOf(path)?.folders.has(resolve(path)) === true || isDirectory(path);
+}
+
+/** Returns the names of the files and folders in a folder, sorted. */
+export function namesIn(folder: string): readonly string[] {
+  return [...(archiveOf(folder)?.folders.get(resolve(folder)) ?? readdirSync(folder))].sort();
+}
+
+/** Returns the absolute paths of all files and folders below a folder. */
+export function pathsBelow(folder: string): readonly string[] {
+  const paths = namesIn(folder).map((name) => resolve(folder, name));
+  return paths.flatMap((path) => (isFolder(path) ? [path, ...pathsBelow(path)] : path));
+}
