@@ -150,8 +150,7 @@ const completed = new WeakMap<object, AnySuite>();
 export function completeSuite(entry: AnySuite): AnySuite {
   if ([...Object.keys(REQUIRED), ...DEFAULTED].every((member) => entry?.[member as keyof AnySuite] !== undefined))
     return entry;
-  if (!completed.has(entry)) completed.set(entry, defineSuite(entry));
-  return completed.get(entry)!;
+  return completed.getOrInsertComputed(entry, () => defineSuite(entry));
 }
 
 function findMistake(own: AnySuite): ValidationError | null {

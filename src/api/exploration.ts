@@ -24,8 +24,7 @@ export function machineExploration(
   const values = new Map<ValueSource, RequestValues>();
   function valuesOf(n: number): RequestValues | undefined {
     const source = sourceOf(n);
-    if (source !== undefined && !values.has(source)) values.set(source, requestValuesOf(source));
-    return source && values.get(source);
+    return source && values.getOrInsertComputed(source, requestValuesOf);
   }
   const possible = (n: number, body: unknown, generated?: Generated): PossibleRequest<ClientStart> => ({
     body,

@@ -40,11 +40,7 @@ export function observeFaultFreeRun(suite: AnySuite, scenario: Scenario, other?:
     const { what } = entry;
     if (what.kind !== "effect") return;
     const { effect } = what;
-    if (effect.kind === "persist") {
-      const { id } = entry.process!;
-      if (!writes.has(id)) writes.set(id, []);
-      writes.get(id)!.push(Math.floor(entry.atUs / 1000));
-    }
+    if (effect.kind === "persist") writes.getOrInsert(entry.process!.id, []).push(Math.floor(entry.atUs / 1000));
     if (effect.kind === "setTimer") timers.push((effect.minUs + effect.maxUs) / 2000);
     const subject = effect.kind === "send" ? effect.message : effect.kind === "persist" ? effect.record : null;
     const detail = (subject as { readonly kind?: unknown } | null)?.kind;

@@ -34,11 +34,9 @@ export function assertionProperties(
 }
 
 function assertionsOf(calls: readonly AssertionCall[]): readonly Assertion[] {
-  const groups = new Map<string, AssertionCall[]>();
-  for (const call of calls) {
-    const key = JSON.stringify([call.kind === "sometimes", call.message ?? [call.file, call.line]]);
-    groups.set(key, [...(groups.get(key) ?? []), call]);
-  }
+  const groups = Map.groupBy(calls, ({ kind, message, file, line }) =>
+    JSON.stringify([kind === "sometimes", message ?? [file, line]]),
+  );
   const taken = new Set<string>();
   return [...groups.values()].map((group) => {
     const { kind, message, file, line } = group[0]!;

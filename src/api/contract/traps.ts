@@ -127,8 +127,7 @@ export function installTraps(): void {
 function install(holder: Holder | undefined, key: string, create: (original: Trapped) => Trapped): Trapped | null {
   const original = holder?.[key];
   if (typeof original !== "function" || allTraps.has(original)) return null;
-  const trap = trapsByOriginal.get(original) ?? create(original as Trapped);
-  trapsByOriginal.set(original, trap);
+  const trap = trapsByOriginal.getOrInsertComputed(original, () => create(original as Trapped));
   allTraps.add(trap);
   replaceInScope(holder!, key, trap);
   return trap;

@@ -78,7 +78,7 @@ export class RunMix<S extends Scenario> {
     const { seed, run } = campaign;
     const stage = STAGES.findLast(({ fromRun }) => run >= fromRun);
     if (stage === undefined || run % AIMED_EVERY !== 0 || this.#outageOf(run) !== undefined) return this.#unaimed(run);
-    const events = this.#learn(seed, stage.samples);
+    const events = this.#events.getOrInsertComputed(`${seed} ${stage.samples}`, () => this.#learn(seed, stage.samples));
     return this.#unaimed(run).chain((scenario) => fc.noBias(this.#aim(scenario, events)));
   }
 
@@ -121,8 +121,6 @@ export class RunMix<S extends Scenario> {
 
   /** The samples are the campaign's first runs. They are made again, so that no run depends on another's worker. */
   #learn(seed: number, samples: number): readonly SeenEvent[] {
-    const key = `${seed} ${samples}`;
-    if (this.#events.has(key)) return this.#events.get(key)!;
     const counts = new EventCounts();
     let events = 0;
     for (let run = 0; run < samples && events < SAMPLE_EVENTS_MAX.all; run++) {
@@ -130,8 +128,7 @@ export class RunMix<S extends Scenario> {
       const observer = counts.observerOf(scenario, this.#subject.scopeOf(scenario));
       events += runSample(this.#subject.suite, scenario, SAMPLE_EVENTS_MAX.each, observer)?.events ?? 0;
     }
-    this.#events.set(key, counts.events);
-    return this.#events.get(key)!;
+    return counts.events;
   }
 
   /** Adds faults or an operation at rare events. There are several, because most runs have only some of the events. */

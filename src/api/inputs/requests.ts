@@ -101,8 +101,7 @@ export class SavedRequests {
     if (this.#values !== undefined) return this.#values;
     this.#values = new Map();
     for (const sample of this.#samples())
-      for (const { path, value } of fieldsOf(sample))
-        this.#values.set(path, (this.#values.get(path) ?? new Set()).add(value));
+      for (const { path, value } of fieldsOf(sample)) this.#values.getOrInsert(path, new Set()).add(value);
     return this.#values;
   }
 }

@@ -116,9 +116,7 @@ export class HistoryRecorder<T extends MachineTypes, Op> implements Observer<T> 
     if (outcome.kind === "returned") {
       call.op = outcome.op;
       call.returnedAt = this.#position++;
-      const idle = this.#idle.get(call.client);
-      if (idle === undefined) this.#idle.set(call.client, [call.process]);
-      else idle.push(call.process);
+      this.#idle.getOrInsert(call.client, []).push(call.process);
     }
     this.#listener[outcome.kind]?.(call);
   }

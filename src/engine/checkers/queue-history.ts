@@ -38,16 +38,11 @@ interface Element {
 
 export function checkQueueHistory({ enqueues, removals, unknownRemovals }: QueueHistory): CollectionFindings {
   const elements = new Map<string, Element>();
-  const elementOf = (value: string): Element => {
-    let element = elements.get(value);
-    if (element === undefined) {
-      const enqueues = new Pending();
-      const removals = new Pending();
-      element = { value, enqueues, removals, added: 0, acknowledged: 0, out: 0, missedLine: null };
-      elements.set(value, element);
-    }
-    return element;
-  };
+  const elementOf = (value: string): Element =>
+    elements.getOrInsertComputed(value, () => {
+      const queues = { enqueues: new Pending(), removals: new Pending() };
+      return { value, ...queues, added: 0, acknowledged: 0, out: 0, missedLine: null };
+    });
   let spareDequeues = 0;
   let hasUnknownDrain = false;
   const beginEnqueues = starter(enqueues, ({ element: value, returnedAt }) => {

@@ -73,10 +73,6 @@ export class QueueChecker {
   }
 
   #of(value: string): Counts {
-    const known = this.#values.get(value);
-    if (known !== undefined) return known;
-    const counts = { possible: 0, acknowledged: 0, out: 0, maybeOut: 0 };
-    this.#values.set(value, counts);
-    return counts;
+    return this.#values.getOrInsert(value, { possible: 0, acknowledged: 0, out: 0, maybeOut: 0 });
   }
 }

@@ -21,8 +21,8 @@ export function circulatingMessages({ locals, stimuli }: Processes): ReadonlySet
       const members = new Set(component);
       for (const { message, outcome } of component.flatMap((id) => deliveriesOf(items[id]!))) {
         if (!members.has(outcome.next.id)) continue;
-        if (!caused.has(message)) caused.set(message, new Set());
-        for (const sent of outcome.batches.flatMap(({ messages }) => messages)) caused.get(message)!.add(sent);
+        const effects = caused.getOrInsert(message, new Set());
+        for (const sent of outcome.batches.flatMap(({ messages }) => messages)) effects.add(sent);
       }
     }
   }

@@ -131,11 +131,7 @@ function constraintsOf(
   const ownOf: Constraint[][] = [];
   const firstSent = new Map<Stimulus, number>();
   const links = new Map<string, Message[]>();
-  const linkOf = ({ from, process }: Message) => {
-    const key = `${from} ${process}`;
-    if (!links.has(key)) links.set(key, []);
-    return links.get(key)!;
-  };
+  const linkOf = ({ from, process }: Message) => links.getOrInsert(`${from} ${process}`, []);
   const positions: number[] = [];
   let waiting: Waiting[] = [];
   const record = ({ stimulus: { process }, outcome }: Move, since: number) => {

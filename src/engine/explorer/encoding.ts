@@ -92,7 +92,6 @@ export class Encoder {
   }
 
   #identityOf(value: unknown): string {
-    if (!this.#identities.has(value)) this.#identities.set(value, this.#identities.size);
-    return `#${this.#identities.get(value)}`;
+    return `#${this.#identities.getOrInsert(value, this.#identities.size)}`;
   }
 }

@@ -21,9 +21,8 @@ export function growingField(
   const records = new Map<string, { size: number; times: number; last: number }>();
   for (const [position, { local, messages }] of stages.entries()) {
     const note: Note = (part, size) => {
-      const record = records.get(part) ?? { size, times: 0, last: 0 };
+      const record = records.getOrInsert(part, { size, times: 0, last: 0 });
       if (size > record.size) Object.assign(record, { size, times: record.times + 1, last: position });
-      records.set(part, record);
     };
     const ofProcess: Note = (path, size) => note(`the field ${path} of ${id}`, size);
     measure(local.state?.value, "state", ofProcess, 0);

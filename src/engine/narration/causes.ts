@@ -144,8 +144,7 @@ export class CausalityTracker {
 
   #remember(id: ProcessId, effect: Effect<MachineTypes>, origin: Origin): void {
     if (effect.kind === "cancelTimer") this.#timers.get(id)?.delete(effect.name);
-    else if (effect.kind === "setTimer")
-      this.#timers.set(id, (this.#timers.get(id) ?? new Map<string, Origin>()).set(effect.name, origin));
+    else if (effect.kind === "setTimer") this.#timers.getOrInsert(id, new Map()).set(effect.name, origin);
     else if (effect.kind === "send") {
       const { message, to } = effect;
       const sends = (this.#sendsOf(message) ?? new Map<string, Origin>()).set(`${id} ${to}`, origin);

@@ -198,8 +198,7 @@ export class Redactor {
 
   #addSpelling(spelling: string): void {
     if (spelling.length < LENGTH_MIN) return;
-    const start = spelling.slice(0, LENGTH_MIN);
-    this.#spellings.set(start, (this.#spellings.get(start) ?? new Set<string>()).add(spelling));
+    this.#spellings.getOrInsert(spelling.slice(0, LENGTH_MIN), new Set()).add(spelling);
   }
 
   #isShort(field: string): boolean {

@@ -62,8 +62,7 @@ export class BatchBuilder {
 
   addAttempt(search: ChosenSearch, { result, screened, notes, details }: AttemptOutcome, place: NumberedRun): void {
     const { strategy, row } = search;
-    if (!this.#figures.has(row.name)) this.#figures.set(row.name, new FigureCounter(search, this.#rules));
-    this.#figures.get(row.name)!.add(result);
+    this.#figures.getOrInsertComputed(row.name, () => new FigureCounter(search, this.#rules)).add(result);
     const sums = this.#sums;
     const figures = { ...result, ...(strategy.isAuxiliary && !row.isMain && { reached: [], coverage: {} }) };
     if (result.remarks !== undefined) delete figures.remarks;

@@ -29,12 +29,9 @@ export function withoutIdleLiveness(
 }
 
 function holdsWhenIdle(suite: AnySuite, base: Scenario, property: string): boolean {
-  const results = idleResults.get(base) ?? new Map<string, boolean>();
-  idleResults.set(base, results);
-  if (!results.has(property)) {
+  return idleResults.getOrInsert(base, new Map()).getOrInsertComputed(property, () => {
     // Leaving the other liveness properties out could also remove a monitor that this one shares.
     const tolerates = suite.properties.flatMap(({ id, kind }) => (kind === "eventually" && id !== property ? id : []));
-    results.set(property, runScenario(suite, { ...withOnly(base, []), tolerates }).verdict.kind === "holds");
-  }
-  return results.get(property)!;
+    return runScenario(suite, { ...withOnly(base, []), tolerates }).verdict.kind === "holds";
+  });
 }

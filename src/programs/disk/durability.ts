@@ -51,11 +51,10 @@ function findOverwrites(records: readonly DiskRecord[]): ReadonlySet<Change> {
       const pages = [...(allocated.get(record.node) ?? [])];
       allocated.set(record.node, new Set(pages.filter((page) => page * PAGE_BYTES < record.size)));
     } else if (record.op === "write") {
-      const pages = allocated.get(record.node) ?? new Set<number>();
+      const pages = allocated.getOrInsert(record.node, new Set());
       const countBefore = pages.size;
       const end = record.at + record.text.length;
       for (let page = Math.floor(record.at / PAGE_BYTES); page * PAGE_BYTES < end; page++) pages.add(page);
-      allocated.set(record.node, pages);
       if (pages.size === countBefore && end <= tree.sizeOf(record.node)) overwrites.add(record);
     }
     tree.apply(record);

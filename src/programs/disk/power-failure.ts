@@ -205,8 +205,7 @@ function describeLosses(losses: readonly Loss[], tree: FileTree, kept: readonly 
         ? ", and not synced before the file's rename"
         : "";
     const text = `${describeChange(change, tree)}${origin}${why}${leavesZeros ? "; the file has grown with zeros" : ""}`;
-    if (!sectorsByText.has(text)) sectorsByText.set(text, []);
-    sectorsByText.get(text)!.push(sectors);
+    sectorsByText.getOrInsert(text, []).push(sectors);
   }
   return [...sectorsByText].map(([text, sectors]) => {
     const ranges = new Set(joinAdjacent(sectors.flat()).map((part) => `${part.at} to ${endOf(part) - 1}`));

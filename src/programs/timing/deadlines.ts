@@ -54,11 +54,8 @@ export class Deadlines {
       if (parsed._tag === "Some") this.#dates.push({ value: DateTime.toEpochMillis(parsed.value), nowMs });
       return " ";
     });
-    for (const [i, number] of (rest.match(NUMBER) ?? []).entries()) {
-      const key = `${place} ${i}`;
-      if (!this.#numbers.has(key)) this.#numbers.set(key, []);
-      this.#numbers.get(key)!.push({ value: Number(number), nowMs });
-    }
+    for (const [i, number] of (rest.match(NUMBER) ?? []).entries())
+      this.#numbers.getOrInsert(`${place} ${i}`, []).push({ value: Number(number), nowMs });
   }
 
   get durations(): readonly Duration[] {

@@ -92,9 +92,8 @@ export const votersAgree: MemberProperty = {
         if (member.isRecovering || member.mayUndo(index)) return;
         const voters = votersOf(status);
         const key = `${index} ${initial.get(id)}`;
-        const first = firstAt.get(key);
-        if (first === undefined) firstAt.set(key, { id, voters });
-        else if (!sameMembers(first.voters, voters))
+        const first = firstAt.getOrInsert(key, { id, voters });
+        if (!sameMembers(first.voters, voters))
           context.violate(
             `with its whole log applied, up to index ${index}, ${id} has the voters ${joinNames(voters)}, but ${first.id} had ${joinNames(first.voters)}`,
             { index, members: [first.id, id], voters: [first.voters, voters] },

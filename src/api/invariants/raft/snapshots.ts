@@ -50,10 +50,9 @@ export const snapshotsAreCommitted: MemberProperty = {
     const highest = remembered(context, { commitIndex: -1 });
     function note(member: string, index: Index, term: Term, isSnapshot: boolean): void {
       const own = { term, member, isSnapshot };
-      const first = firstAt.get(index);
-      if (first === undefined) firstAt.set(index, own);
+      const first = firstAt.getOrInsert(index, own);
       // Check only pairs that involve a snapshot. State Machine Safety already compares pairs of entries.
-      else if (first.term !== term && (isSnapshot || first.isSnapshot)) {
+      if (first.term !== term && (isSnapshot || first.isSnapshot)) {
         const [one, other] = [own, first].map(
           (seen) =>
             `${seen.isSnapshot ? "the snapshot" : "the committed entry"} of ${seen.member} has term ${seen.term}`,

@@ -48,11 +48,7 @@ export class CallFields {
     const { kind } = key;
     if (kind !== "string" && kind !== "keyword" && kind !== "whole") return printEdn(key, this.#notation);
     const name = kind === "string" ? key.value : kind === "keyword" ? key.name : key.text;
-    let known = this.#keys.get(name);
-    if (known === undefined) {
-      known = { kind, text: printEdn(key, this.#notation), line };
-      this.#keys.set(name, known);
-    }
+    const known = this.#keys.getOrInsertComputed(name, () => ({ kind, text: printEdn(key, this.#notation), line }));
     if (known.kind === kind) return known.text;
     this.reject(line, "key", `expected ${known.text}, as on line ${known.line}, not ${this.format(key)}`);
     return undefined;

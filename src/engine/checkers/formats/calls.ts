@@ -133,8 +133,6 @@ class FreeNames {
   }
 
   give(process: string, name: string): void {
-    const free = this.#free.get(process);
-    if (free === undefined) this.#free.set(process, [name]);
-    else free.push(name);
+    this.#free.getOrInsert(process, []).push(name);
   }
 }

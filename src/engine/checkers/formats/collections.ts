@@ -67,7 +67,7 @@ export class CollectionCalls {
     const key = this.#fields.keyOf(call);
     if (key === undefined) return;
     this.#findings = null;
-    const history = this.#historyOf(key);
+    const history = this.#histories.getOrInsertComputed(key, emptyHistory);
     const isDrain = f === "drain";
     if (f === "add" || f === "enqueue") {
       const element = this.#addedElement(call);
@@ -100,15 +100,6 @@ export class CollectionCalls {
     return this.#findings;
   }
 
-  #historyOf(key: string | null): SetHistory & QueueHistory {
-    let history = this.#histories.get(key);
-    if (history === undefined) {
-      history = { additions: [], declines: [], reads: [], enqueues: [], removals: [], unknownRemovals: [] };
-      this.#histories.set(key, history);
-    }
-    return history;
-  }
-
   /** Returns the element of an add or an enqueue. Returns null if the call is invalid. */
   #addedElement(call: RecordedCall): string | null {
     const { f, value, line } = call.invocation;
@@ -128,4 +119,8 @@ export class CollectionCalls {
     this.#fields.reject(call.completion.line, "value", message);
     return [];
   }
+}
+
+function emptyHistory(): SetHistory & QueueHistory {
+  return { additions: [], declines: [], reads: [], enqueues: [], removals: [], unknownRemovals: [] };
 }

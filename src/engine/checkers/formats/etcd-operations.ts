@@ -158,9 +158,7 @@ function operationOf(operation: Fields, leases: LeaseNumbers): TxnOp {
 
 function leaseOf(fields: Fields, leases: LeaseNumbers): number {
   const id = typeof fields["LeaseID"] === "bigint" ? fields["LeaseID"] : number(fields, "LeaseID");
-  if (id === 0) return 0;
-  if (!leases.has(id)) leases.set(id, typeof id === "number" ? id : LONG_LEASES + leases.size);
-  return leases.get(id)!;
+  return id === 0 ? 0 : leases.getOrInsert(id, typeof id === "number" ? id : LONG_LEASES + leases.size);
 }
 
 function rangeOf(range: Fields): Extract<TxnOp, { kind: "range" }> {

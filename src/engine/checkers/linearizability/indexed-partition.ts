@@ -214,12 +214,8 @@ function numberOps<State, Op>(
     if (event < 0) continue;
     const { op } = calls[event]!;
     const identity = model.opIdentity === undefined ? event : model.opIdentity(op);
-    let number = numbers.get(identity);
-    if (number === undefined) {
-      number = ops.length;
-      numbers.set(identity, number);
-      ops.push(op);
-    }
+    const number = numbers.getOrInsert(identity, ops.length);
+    if (number === ops.length) ops.push(op);
     opOfEvent[i] = number;
   }
   const opEffects = new Uint8Array(ops.length);

@@ -49,12 +49,8 @@ export function partitionEvents<State, Op>(
     const { op, returnedAt } = calls[call]!;
     if (returnedAt === Number.POSITIVE_INFINITY && model.effect?.(op) === "reads") continue;
     const key = model.partition?.(op) ?? null;
-    let index = indexOfKey.get(key);
-    if (index === undefined) {
-      index = partitions.length;
-      indexOfKey.set(key, index);
-      partitions.push({ key, events: [], ranks: [], answers: 0 });
-    }
+    const index = indexOfKey.getOrInsert(key, partitions.length);
+    partitions[index] ??= { key, events: [], ranks: [], answers: 0 };
     const { events, ranks } = partitions[index]!;
     partitionOf[call] = index;
     placeOf[call] = events.length;

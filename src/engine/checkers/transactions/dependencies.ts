@@ -123,9 +123,7 @@ function registerOrder(log: TransactionLog, graph: GraphBuilder, writes: readonl
   for (const { transaction, key, found } of reads) {
     const write = found === NOTHING ? undefined : byWriter[key]!.get(transaction);
     if (write === undefined) continue;
-    const known = later.get(found);
-    if (known === undefined) later.set(found, [write]);
-    else known.push(write);
+    later.getOrInsert(found, []).push(write);
   }
   const followers = new Map<number, KeyWriters>();
   for (const [version, list] of later) {

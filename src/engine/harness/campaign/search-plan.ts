@@ -85,16 +85,13 @@ const ladders = new Map<string, readonly Rung[]>();
 /** Returns all combinations of bounds, ordered by the sum of their positions. */
 function ladderOf({ widened }: SearchPlan): readonly Rung[] {
   const sum = (rung: Rung) => rung.reduce((total, position) => total + position, 0);
-  let ladder = ladders.get(widened.join());
-  if (ladder === undefined) {
+  return ladders.getOrInsertComputed(widened.join(), () => {
     const all = widened.reduce<Rung[]>(
       (rungs, name) => VALUES[name].flatMap((_, i) => rungs.map((rung) => [...rung, i])),
       [[]],
     );
-    ladder = all.sort((a, b) => sum(a) - sum(b));
-    ladders.set(widened.join(), ladder);
-  }
-  return ladder;
+    return all.sort((a, b) => sum(a) - sum(b));
+  });
 }
 
 /** The number of runs of a plan. Widening skips most of them. */

@@ -68,8 +68,7 @@ export class StaleNameFinder {
   }
 
   #see(place: Place, name: string): void {
-    const key = placeOf(place);
-    this.#seen.set(key, (this.#seen.get(key) ?? new Set<string>()).add(name));
+    this.#seen.getOrInsert(placeOf(place), new Set()).add(name);
   }
 
   /**

@@ -166,11 +166,7 @@ function violationOf(result: Rerun | null): Violation | null {
 /** Wraps `runFixed` so that it runs each set of fixes only once. */
 function oncePerSet(runFixed: RunWithFixes): RunWithFixes {
   const results = new Map<string, Promise<Rerun | null>>();
-  return (ids) => {
-    const key = ids.toSorted().join();
-    if (!results.has(key)) results.set(key, runFixed(ids));
-    return results.get(key)!;
-  };
+  return (ids) => results.getOrInsertComputed(ids.toSorted().join(), () => runFixed(ids));
 }
 
 /**

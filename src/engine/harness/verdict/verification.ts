@@ -167,8 +167,7 @@ function livenessProblems({ searches, isWidening }: Verification): readonly stri
 function unjudgedOf({ searches }: Verification): ReadonlyMap<string, string> {
   const reasons = new Map<string, string>();
   for (const { end, unjudged } of searches)
-    for (const { property, reason } of end === "complete" ? unjudged : [])
-      if (!reasons.has(property)) reasons.set(property, reason);
+    for (const { property, reason } of end === "complete" ? unjudged : []) reasons.getOrInsert(property, reason);
   return reasons;
 }
 

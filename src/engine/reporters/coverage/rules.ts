@@ -29,9 +29,7 @@ const rowsOfSuite = new WeakMap<SuiteResult, readonly RuleRow[]>();
  * kind of fault. The rows are sorted by name. Rules that were never taken have only zeros.
  */
 export function ruleRowsOf(suite: SuiteResult): readonly RuleRow[] {
-  const rows = rowsOfSuite.get(suite) ?? classifyRows(suite);
-  rowsOfSuite.set(suite, rows);
-  return rows;
+  return rowsOfSuite.getOrInsertComputed(suite, classifyRows);
 }
 
 function classifyRows({ suite, coverage }: SuiteResult): readonly RuleRow[] {
