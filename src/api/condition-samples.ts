@@ -1,10 +1,11 @@
 /** Divides the arguments of a condition into the data that a trial may damage, and the rest, such as ids and configs. */
+
 import type { MachineTypes } from "../../models/kernel/index.ts";
 import type { ConditionSample } from "../engine/checkers/condition-samples.ts";
 import type { ProcessView } from "../engine/simulator/system.ts";
 import { outcomeOf, type ResultReader } from "./condition-results.ts";
 import type { AnyCondition } from "./conditions.ts";
-import { GuardedMachine } from "./contract/guard.ts";
+import { guardOf } from "./contract/guard.ts";
 import { deepCopy } from "./contract/objects.ts";
 
 type Process = ProcessView<MachineTypes>;
@@ -51,10 +52,7 @@ export function sampleOf(
  * process never gets the fields of another machine.
  */
 export function machineSuffixOf(process: Process, processes: readonly Process[]): string {
-  const machineOf = (one: Process | undefined) => {
-    const guard = (one as { readonly machine?: unknown } | undefined)?.machine;
-    return guard instanceof GuardedMachine ? guard.member.machine : undefined;
-  };
+  const machineOf = (one: Process | undefined) => guardOf(one)?.member.machine;
   const machine = machineOf(processes.find(({ id }) => id === process.id));
   return machine === undefined ? "" : `@${processes.findIndex((one) => machineOf(one) === machine)}`;
 }

@@ -1,5 +1,5 @@
 /** Calls users' conditions, and distinguishes between a result, a deliberate throw, and a bug in the condition. */
-import { ConditionError, EndlessConditionError } from "../engine/harness/run/condition-error.ts";
+import { ConditionError, EndlessConditionError, withPlace } from "../engine/harness/run/condition-error.ts";
 import { truncate, withoutColors } from "../engine/narration/text.ts";
 import { callUndoingChanges } from "./contract/conditions.ts";
 import { placeIn } from "./contract/places.ts";
@@ -87,7 +87,7 @@ function isPromise(value: unknown): value is PromiseLike<unknown> {
 
 /** Creates a `ConditionError` without stack frames, for cases where they would only show seatrial's own code. */
 export function mistake(message: string): ConditionError {
-  return Object.assign(new ConditionError(message), { stack: `ConditionError: ${message}` });
+  return withPlace(new ConditionError(message));
 }
 
 /** Wraps an error in a `ConditionError`. Keeps the original stack, which points to the line in the user's condition. */

@@ -8,7 +8,7 @@ import type { ProcessView } from "../engine/simulator/system.ts";
 import { historyOf, watchHistory } from "./clients/history.ts";
 import { isEmptyResult, ResultReader } from "./condition-results.ts";
 import { type Deferred, evaluateCondition, FailedAssertion, mistake, type NoCall } from "./conditions.ts";
-import { GuardedMachine } from "./contract/index.ts";
+import { guardOf } from "./contract/guard.ts";
 import { GoalWait } from "./goal-wait.ts";
 import { equalsCopy } from "./machines/turn.ts";
 import {
@@ -72,7 +72,7 @@ export function everyStep<T extends MachineTypes>(
       onStep(process, before, after) {
         if (!hasChanged(context, process, before, after)) return;
         const now = runningProcesses(context.processes);
-        const earlier = now.map((one) => (one === process ? withState(process, before) : one));
+        const earlier = now.map((one) => (one === process ? { ...process, state: before } : one));
         checkStep(earlier, now);
       },
     };
@@ -312,11 +312,6 @@ function temporalProperty<T extends MachineTypes>(
   };
 }
 
-function guardOf(process: object | undefined): GuardedMachine<MachineTypes> | null {
-  const { machine } = (process ?? {}) as { readonly machine?: unknown };
-  return machine instanceof GuardedMachine ? machine : null;
-}
-
 /** Records the start of a process, and returns whether all have started once. They first start in their order. */
 function recordStart<T extends MachineTypes>(
   { processes }: MonitorContext<T>,
@@ -336,10 +331,6 @@ function hasChanged<T extends MachineTypes>(
   const { isLive, opaqueReason } = guardOf(process)!;
   if (isLive) context.undecided(`it must compare states, but ${opaqueReason}`);
   return !isLive && before !== after && !equalsCopy(before, after);
-}
-
-function withState<T extends MachineTypes>(process: ProcessView<T>, state: unknown): RunningProcess<T> {
-  return { ...process, state };
 }
 
 function isEqual(one: unknown, other: unknown): boolean {

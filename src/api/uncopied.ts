@@ -1,5 +1,5 @@
 /** The parts of a program's exports that cannot be copied. They are no evidence, so a property must not read them. */
-import { ConditionError } from "../engine/harness/run/condition-error.ts";
+import { ConditionError, withPlace } from "../engine/harness/run/condition-error.ts";
 import { printable } from "../engine/narration/text.ts";
 
 /** This key is true in the list that stands for an exported `Map` or `Set`. */
@@ -35,6 +35,7 @@ function endCall(outer: string | null): void {
   firstRead = outer;
   if (read === null) return;
   const remedy = "Select the fields that have data, or give the exported object a toJSON method that returns its data";
-  const error = new ConditionError(printable(`a property reads or compares ${read} and cannot be copied. ${remedy}`));
-  throw Object.assign(error, { stack: String(error) });
+  throw withPlace(
+    new ConditionError(printable(`a property reads or compares ${read} and cannot be copied. ${remedy}`)),
+  );
 }

@@ -467,3 +467,9 @@ function stateOf(outcome: unknown): unknown {
 function ignoreRejection(result: unknown): void {
   if (result instanceof Promise) result.catch(() => {});
 }
+
+/** Returns the guard of a process, or null if the process does not run a user's machine. */
+export function guardOf(process: object | undefined): GuardedMachine<MachineTypes> | null {
+  const machine = (process as { readonly machine?: unknown } | undefined)?.machine;
+  return machine instanceof GuardedMachine ? machine : null;
+}

@@ -1,4 +1,5 @@
 /** Enforces the machine contract on users' machines. */
+
 import type { MachineTypes } from "../../../models/kernel/index.ts";
 import type { Monitor, Property } from "../../engine/checkers/property.ts";
 import type { Picker } from "../../engine/simulator/choices.ts";
@@ -8,7 +9,7 @@ import type { System } from "../../engine/simulator/system.ts";
 import { beginAudit } from "./audit.ts";
 import type { Chunks } from "./chunk-types.ts";
 import { hashWithChunks } from "./chunked-hash.ts";
-import { GuardedMachine, Shared, type Subject } from "./guard.ts";
+import { GuardedMachine, guardOf, Shared, type Subject } from "./guard.ts";
 import { contentsOf, isReference, pathTo, referrersIn, shapeOf } from "./objects.ts";
 import { contractError } from "./places.ts";
 import type { UserProcess } from "./processes.ts";
@@ -23,7 +24,7 @@ const noProcessThrows: Property<MachineTypes> = {
   source: "an uncaught error ends a process",
   dependsOn: "state",
   monitor({ processes, violate }) {
-    const guard = guardOf(processes);
+    const guard = guardOf(processes[0]);
     return guard === null ? {} : watchFailures(guard, (failure) => violate(failure, { isException: true }));
   },
 };
@@ -35,18 +36,13 @@ const everyStepReturns: Property<MachineTypes> = {
   source: "an endless loop blocks a process",
   dependsOn: "state",
   monitor({ processes, violate }) {
-    const guard = guardOf(processes);
+    const guard = guardOf(processes[0]);
     if (guard === null) return {};
     guard.shared.onEndless = (failure) => violate(failure, { isException: true, isEndless: true });
     // The hooks of `noProcessThrows` serve both properties, which saves a call after every step.
     return guard.shared.onDiskFailure === null ? watchFailures(guard, () => {}) : {};
   },
 };
-
-function guardOf(processes: readonly object[]): GuardedMachine<MachineTypes> | null {
-  const machine = (processes[0] as { readonly machine?: unknown } | undefined)?.machine;
-  return machine instanceof GuardedMachine ? machine : null;
-}
 
 function watchFailures(
   guard: GuardedMachine<MachineTypes>,

@@ -1,6 +1,7 @@
 /** Finds lines of the user's code, and describes the calls of a machine for messages. */
+
 import { type Input, type MachineTypes, StepEffects } from "../../../models/kernel/index.ts";
-import { ContractError } from "../../engine/harness/run/condition-error.ts";
+import { ContractError, withPlace } from "../../engine/harness/run/condition-error.ts";
 import { truncate } from "../../engine/narration/text.ts";
 
 export type FunctionName = "boot" | "step" | "disk.write" | "disk.pieces" | "disk.file";
@@ -108,6 +109,5 @@ export function show(value: unknown): string {
 
 /** Creates the error for a breach of the contract. Its stack has only the user's line, which reports append. */
 export function contractError(message: string, place: string | null): ContractError {
-  const stack = `ContractError: ${message}${place === null ? "" : `\n    at ${place}`}`;
-  return Object.assign(new ContractError(message), { stack });
+  return withPlace(new ContractError(message), place);
 }

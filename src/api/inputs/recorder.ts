@@ -1,6 +1,8 @@
 /** Records the inputs that a simulation gives to a run, and compares saved ones with today's. */
+
 import type { ProcessId } from "../../../models/kernel/index.ts";
 import { samePlainData } from "../../engine/checkers/plain-data.ts";
+import { isLiveness } from "../../engine/checkers/property-kinds.ts";
 import { runScenario } from "../../engine/harness/run/run.ts";
 import type {
   EarlierVersion,
@@ -88,7 +90,6 @@ class SimulationInputs implements InputRecorder<Scenario, AnySuite> {
     const checked = validate(suite.schema, { ...scenario, inputs: {} });
     if (checked.kind === "flawed" && checked.errors.some(({ path }) => path[0] === "inputs")) return scenario;
     const { machines, clients, isLimitObserved, settleMs } = this.#sources;
-    const isLiveness = suite.properties.some(({ id, kind }) => id === property && kind === "eventually");
     const timeZone = currentTimeZone();
     const requests = storableAmong(
       numbersIn(scenario).map((n) => [n, this.#requests.saved(n, scenario.inputs) ?? this.#requests.current(n)]),
@@ -100,7 +101,7 @@ class SimulationInputs implements InputRecorder<Scenario, AnySuite> {
       ...(property !== undefined && { property }),
       ...(condition !== undefined && { condition }),
       ...(needsFaults(suite, scenario) && { needsFaults: true }),
-      ...((isLiveness || !isLimitObserved) && { settleMs: settleMs() }),
+      ...((isLiveness(suite.properties, property) || !isLimitObserved) && { settleMs: settleMs() }),
       ...(timeZone !== "UTC" && { timeZone }),
       ...(requests && { requests }),
       ...(configs && { configs }),

@@ -14,3 +14,8 @@ export function kindsOf(properties: readonly Property<MachineTypes>[]): Property
 function needsHeal({ kind, dependsOn }: Property<MachineTypes>): boolean {
   return kind === "eventually" || dependsOn === undefined;
 }
+
+/** Whether a list has a liveness property with this id. */
+export function isLiveness(properties: readonly Property<MachineTypes>[], property: string | undefined): boolean {
+  return properties.some(({ id, kind }) => id === property && kind === "eventually");
+}

@@ -1,10 +1,11 @@
 /** The figures of a campaign over all its searches and saved scenarios. Every report takes them from here. */
+
 import { CORPUS, type SearchFigures } from "../harness/campaign/search-figures.ts";
 import type { SuiteResult } from "../harness/results/result.ts";
 import { sideSearchesOf } from "../harness/results/search-results.ts";
 import { formatCount } from "../narration/numbers.ts";
 import { joinNames } from "../narration/text.ts";
-import { addCounts, sumBy } from "../simulator/collections.ts";
+import { addCounts, sumBy, totalOf } from "../simulator/collections.ts";
 import { formatSeconds } from "./format.ts";
 
 /** The work of one search, or of the saved scenarios, in one suite. */
@@ -70,10 +71,6 @@ function figureOf(suites: readonly SuiteResult[], field: "virtualUs" | "faults",
   if (lacking.length === 0) return { text, isKnown: true, limit: "" };
   if (lacking.length === suites.flatMap(workOf).length) return { text: NOT_COUNTED, isKnown: false, limit: "" };
   return { text, isKnown: true, limit: ` without ${joinNames([...new Set(lacking.map(({ label }) => label))])}` };
-}
-
-function totalOf(counts: Readonly<Record<string, number>>): number {
-  return sumBy(Object.values(counts), (count) => count);
 }
 
 /** Returns the labels of the searches that have reached a situation, or taken a rule. */

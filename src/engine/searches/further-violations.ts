@@ -6,6 +6,7 @@
  * an old bug is, every later violation counts, because it may be the only sign of a new bug.
  */
 
+import { isLiveness } from "../checkers/property-kinds.ts";
 import { type Remark, remark } from "../checkers/remarks.ts";
 import { isSameViolation } from "../harness/run/cause.ts";
 import { type RunResult, runScenario, type Violation } from "../harness/run/run.ts";
@@ -72,13 +73,13 @@ export function* furtherViolations(
  * second bug of its property. Each of these runs therefore lacks a likely cause of the violation before it.
  */
 export function* laterViolations(suite: AnySuite, scenario: Scenario, first: Violation): Generator<ViolatedRun> {
-  if (suite.properties.some(({ id, kind }) => id === first.property && kind === "eventually")) return;
+  if (isLiveness(suite.properties, first.property)) return;
   yield* runsPast(suite, scenario, first, { events: EVENTS_MAX });
 }
 
 /** A run that has violated liveness has come to its end, so only its other liveness properties are unchecked. */
 function hasMoreToCheck({ properties }: AnySuite, { property }: Violation, tolerates: readonly string[]): boolean {
-  const hasEnded = properties.some(({ id, kind }) => id === property && kind === "eventually");
+  const hasEnded = isLiveness(properties, property);
   return properties.some(
     ({ id, kind }) => !tolerates.includes(id) && (hasEnded ? kind === "eventually" : kind !== "sometimes"),
   );

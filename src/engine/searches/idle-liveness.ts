@@ -2,6 +2,7 @@
  * Every timed run has at least two requests, and a liveness property may rely on them, as in "the counter is positive".
  * Walks and screened runs can have fewer, so not all of their violations count.
  */
+import { isLiveness } from "../checkers/property-kinds.ts";
 import { type RunResult, runScenario } from "../harness/run/run.ts";
 import { withOnly } from "../harness/shrinking/shrink-steps.ts";
 import type { Scenario } from "../harness/suite/scenario.ts";
@@ -23,7 +24,7 @@ export function withoutIdleLiveness(
   const { verdict } = result;
   if (verdict.kind !== "violated" || suite.walks?.isWholeWorkload(workload) !== false) return result;
   const { property } = verdict.violation;
-  if (!suite.properties.some(({ id, kind }) => id === property && kind === "eventually")) return result;
+  if (!isLiveness(suite.properties, property)) return result;
   const counts = workload.length === 0 && holdsWhenIdle(suite, base, property);
   return counts ? result : { ...result, verdict: { kind: "holds" } };
 }

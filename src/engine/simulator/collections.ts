@@ -23,6 +23,10 @@ export function countUpTo<T>(sorted: readonly T[], limit: number, numberOf: (ite
   return low;
 }
 
+export function addCount(counts: Record<string, number>, name: string): void {
+  counts[name] = (counts[name] ?? 0) + 1;
+}
+
 /** Adds the counts of `from` to those of `to`, and returns `to`. */
 export function addCounts(
   to: Record<string, number>,
@@ -52,4 +56,8 @@ export function differingFields(one: unknown, other: unknown, path = "$"): reado
 /** Whether a value is an object or an array. */
 export function isComposite(value: unknown): value is object {
   return typeof value === "object" && value !== null;
+}
+
+export function totalOf(counts: Readonly<Record<string, number>>): number {
+  return sumBy(Object.values(counts), (count) => count);
 }

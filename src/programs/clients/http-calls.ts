@@ -4,6 +4,7 @@ import type { ClientCall } from "../../api/clients/history.ts";
 import { type ClientTally, hasOnlyFailures, lacksSuccess, NO_ANSWER } from "../../engine/harness/suite/client-tally.ts";
 import { pluralize } from "../../engine/narration/numbers.ts";
 import { printable, truncate } from "../../engine/narration/text.ts";
+import { addCount } from "../../engine/simulator/collections.ts";
 import type { ProcessView } from "../../engine/simulator/system.ts";
 import { OutputLog } from "../program-output.ts";
 import type { HttpAnswer, HttpRequest, HttpResponse, StreamControl } from "../sandbox/node/http.ts";
@@ -137,7 +138,7 @@ export class HttpCallTracker extends CallTracker<ProgramTypes> {
       return;
     }
     const result = "error" in response ? { error: response.error } : { answer: response };
-    count(this.#probes, labelOf(result));
+    addCount(this.#probes, labelOf(result));
     this.#lastProbe = `${process.id}, the probe: ${describeResult(result)}`;
   }
 
@@ -175,18 +176,18 @@ export class HttpCallTracker extends CallTracker<ProgramTypes> {
     const hanging = new Set(this.#hanging(Math.min(calmUntilMs, this.world.now / 1000)));
     const unanswered: Record<string, number> = {};
     for (const call of calls) {
-      count(answers, labelOf(call));
+      addCount(answers, labelOf(call));
       const hasResponse = call.answer !== undefined || Boolean(call.stream?.received.length);
       if (!hasResponse && !hanging.has(call)) continue;
       const isRefusal = call.outcome !== "ok" && USUAL_REFUSAL.test(call.answer?.body ?? "");
       if (hasResponse && call.endMs !== null && call.endMs < firstFaultMs && !isRefusal)
-        count(beforeFaults, labelOf(call));
+        addCount(beforeFaults, labelOf(call));
       const route = routeOf(call.request);
       routes[route] ??= {};
-      count(routes[route], labelOf(call));
+      addCount(routes[route], labelOf(call));
       // Until its first success, a route may wait for something that the others do not need, such as an election.
       if (!hasResponse && calls.some((other) => hasSucceededBefore(other, call) && routeOf(other.request) === route))
-        count(unanswered, route);
+        addCount(unanswered, route);
     }
     const hasAnswers = planned || Object.keys(answers).length > 0;
     const tally = {
@@ -254,10 +255,6 @@ function routeOf({ method = "GET", path = "/", grpc }: HttpRequest): string {
   if (grpc !== undefined) return printable(`gRPC ${grpc}`);
   const general = path.replace(/\?.*/s, "").replace(/(?<=\/)(?!v\d+(\/|$))[^/\d]*\d[^/]*/g, "*");
   return printable(truncate(`${method.toUpperCase()} ${general}`, BODY_LENGTH_MAX));
-}
-
-function count(counts: Record<string, number>, label: string): void {
-  counts[label] = (counts[label] ?? 0) + 1;
 }
 
 function describeResult({ answer, error, stream }: Result): string {

@@ -2,6 +2,7 @@
  * Runs client functions in virtual time. A run is a synchronous loop, so each event that wakes a client must also run
  * all pending promise callbacks before it ends. V8 does that only outside a promise job: see `Suite.hasAsyncClients`.
  */
+
 import type { Micros, ProcessId } from "../../../models/kernel/index.ts";
 import { type ClientCall, type HistoryContext, historyOf } from "../../api/clients/history.ts";
 import { mistake } from "../../api/conditions.ts";
@@ -9,6 +10,7 @@ import { watchPromise } from "../../api/mistakes/missing-await.ts";
 import { ConditionError } from "../../engine/harness/run/condition-error.ts";
 import { requestId } from "../../engine/harness/run/run.ts";
 import type { Scenario } from "../../engine/harness/suite/scenario.ts";
+import { addCount } from "../../engine/simulator/collections.ts";
 import { hashData } from "../../engine/simulator/hash.ts";
 import { randomInt, randomUniform, type StreamKey, streamKey } from "../../engine/simulator/random.ts";
 import type { HttpRequest } from "../sandbox/node/http.ts";
@@ -118,10 +120,7 @@ export class ClientRunner {
   /** Counts the user's client functions by how they ended. Those that are still running count as `stopped`. */
   counts(): Readonly<Record<string, number>> {
     const counts: Record<string, number> = {};
-    for (const { state } of this.#clients) {
-      const label = state === "running" ? "stopped" : state;
-      counts[label] = (counts[label] ?? 0) + 1;
-    }
+    for (const { state } of this.#clients) addCount(counts, state === "running" ? "stopped" : state);
     return counts;
   }
 

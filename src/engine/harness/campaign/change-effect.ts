@@ -84,11 +84,7 @@ export function tallyOf(effect: RunEffect, place: NumberedRun): ChangeTally {
 
 export function addChangeTallies(one: ChangeTally | undefined, other: ChangeTally): ChangeTally {
   if (one === undefined) return other;
-  const tables = TABLES.map((table) => {
-    const counts = { ...one[table] };
-    addCounts(counts, other[table]);
-    return [table, counts];
-  });
+  const tables = TABLES.map((table) => [table, addCounts({ ...one[table] }, other[table])]);
   return {
     ...Object.fromEntries(tables),
     runs: one.runs + other.runs,

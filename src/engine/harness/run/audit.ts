@@ -2,7 +2,7 @@
 
 import type { Scenario } from "../suite/scenario.ts";
 import type { AnySuite } from "../suite/suite.ts";
-import { ContractError } from "./condition-error.ts";
+import { ContractError, withPlace } from "./condition-error.ts";
 import { type RunOptions, type RunResult, runScenario } from "./run.ts";
 
 /** The generated runs of a campaign with a lower number are audited. */
@@ -51,8 +51,6 @@ function audit(suite: AnySuite, scenario: Scenario, options: RunOptions, earlier
   if (begun?.finish() === false) return audit(suite, scenario, options);
   if (earlier === undefined || (earlier.hash === result.hash && result.verdict.kind === "violated")) return result;
   const cause = "the machine, a condition or the request function keeps data outside the state, or is random";
-  const error = new ContractError(
-    `the scenario violated a property, but ran differently when it was repeated: ${cause}`,
-  );
-  throw Object.assign(error, { stack: String(error) });
+  const message = `the scenario violated a property, but ran differently when it was repeated: ${cause}`;
+  throw withPlace(new ContractError(message));
 }

@@ -15,7 +15,7 @@ export class UnknownNameError extends ConditionError {
   /** @param place the user's line, which is the only frame of the stack */
   constructor(message: string, place: string | null) {
     super(message);
-    this.stack = `${this.name}: ${message}${place === null ? "" : `\n    at ${place}`}`;
+    withPlace(this, place);
   }
 }
 
@@ -104,4 +104,9 @@ export function isConditionError(error: RunError): boolean {
   return (
     error.errorName === "ConditionError" || isContractError(error) || isEndlessCondition(error) || endsCampaign(error)
   );
+}
+
+/** Replaces an error's stack, which shows only seatrial's functions, by the place of the mistake if that is known. */
+export function withPlace<E extends Error>(error: E, place: string | null = null): E {
+  return Object.assign(error, { stack: `${error}${place === null ? "" : `\n    at ${place}`}` });
 }

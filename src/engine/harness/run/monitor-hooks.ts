@@ -1,9 +1,10 @@
 /** Refuses a monitor with a hook that can have no effect. */
+
 import type { MachineTypes } from "../../../../models/kernel/index.ts";
 import type { Monitor } from "../../checkers/property.ts";
 import { didYouMean } from "../../narration/nearest.ts";
 import { printable } from "../../narration/text.ts";
-import { ConditionError } from "./condition-error.ts";
+import { ConditionError, withPlace } from "./condition-error.ts";
 
 const HOOKS = Object.keys({
   onBoot: 0,
@@ -41,10 +42,7 @@ const checked = new WeakSet<object>();
 export function checkHooks<M extends object>(property: { readonly id: string }, monitor: M): M {
   if (checked.has(property)) return monitor;
   const problem = problemOf(monitor);
-  if (problem !== null) {
-    const error = new ConditionError(printable(`the monitor of ${property.id} ${problem}`));
-    throw Object.assign(error, { stack: String(error) });
-  }
+  if (problem !== null) throw withPlace(new ConditionError(printable(`the monitor of ${property.id} ${problem}`)));
   checked.add(property);
   return monitor;
 }

@@ -1,3 +1,4 @@
+import { isLiveness } from "../../checkers/property-kinds.ts";
 import { namesIn, type Symptom, symptomOf } from "../run/cause.ts";
 import type { RunResult, Violation } from "../run/run.ts";
 import { DEFAULT_SETTLE } from "../suite/run-hooks.ts";
@@ -284,7 +285,10 @@ export class Shrinker {
       } else this.#rejectedEdits.add(edit);
       return !this.#hasBudget() || outcome.fails;
     };
-    if (this.#hasBudget()) yield { trials: mapPresent(candidates, trialOf), take, isVerifying: false };
+    const trials = Iterator.from(candidates)
+      .map(trialOf)
+      .filter((trial) => trial !== null);
+    if (this.#hasBudget()) yield { trials, take, isVerifying: false };
     return adopted;
   }
 
@@ -413,7 +417,7 @@ export class Shrinker {
   }
 
   #isLiveness(): boolean {
-    return this.#suite.properties.some(({ id, kind }) => id === this.#symptom.property && kind === "eventually");
+    return isLiveness(this.#suite.properties, this.#symptom.property);
   }
 
   #charge({ executions, events }: TrialOutcome): void {
@@ -430,11 +434,4 @@ export class Shrinker {
 function counterexampleOf(scenario: Scenario, outcome: TrialOutcome): Counterexample {
   const result = outcome.result as RunResult & { readonly verdict: { readonly violation: Violation } };
   return { scenario, violation: result.verdict.violation, events: result.events, result };
-}
-
-function* mapPresent<T, U>(values: Iterable<T>, map: (value: T) => U | null): Iterable<U> {
-  for (const value of values) {
-    const mapped = map(value);
-    if (mapped !== null) yield mapped;
-  }
 }

@@ -4,7 +4,7 @@ import * as Schema from "effect/Schema";
 import { countOf, type ObligationCounts } from "../../checkers/obligations.ts";
 import { formatCount } from "../../narration/numbers.ts";
 import { joinNames } from "../../narration/text.ts";
-import { addCounts, compareText, sortedByKey } from "../../simulator/collections.ts";
+import { addCounts, compareText, sortedByKey, totalOf } from "../../simulator/collections.ts";
 import { described, optional } from "../../simulator/schema.ts";
 
 const Counts = Schema.Record(Schema.String, Schema.Int);
@@ -234,8 +234,4 @@ function isWrite(route: string): boolean {
   if (method === undefined) return WRITE.test(route);
   const words = method.replace(/_|(?<=[a-z])(?=[A-Z\d])/g, " ");
   return !GRPC_READ.test(words) || / (and|or|modify) |^check (in|out)\b/i.test(words);
-}
-
-function totalOf(counts: CountsOf): number {
-  return Object.values(counts).reduce((sum, count) => sum + count, 0);
 }

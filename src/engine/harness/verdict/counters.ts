@@ -2,6 +2,7 @@
  * Counts the obligations that follow from a suite's totals, such as its faults by kind. Attempts and shards already add
  * those totals.
  */
+
 import {
   countOf,
   countsBySubject,
@@ -11,7 +12,7 @@ import {
   unmetSubjects,
 } from "../../checkers/obligations.ts";
 import { formatCount, pluralize } from "../../narration/numbers.ts";
-import { sumBy } from "../../simulator/collections.ts";
+import { sumBy, totalOf } from "../../simulator/collections.ts";
 import { STAY_DOWN } from "../../simulator/failures.ts";
 import { runCount } from "../campaign/campaign.ts";
 import { untriedKindsOf } from "../campaign/fault-plan.ts";
@@ -102,8 +103,7 @@ function* countFaults(suite: SuiteResult): Iterable<ObligationCounts> {
   const impossible = unmetSubjects(declared, "fault/possible");
   for (const kind of Object.keys(countsBySubject(declared, "fault/injected")))
     if (!impossible.includes(kind)) yield countOf("fault/drawn", kind, faults[kind]);
-  const total = sumBy(Object.values(faults), (count) => count);
-  yield countOf("fault/any", "", total);
+  yield countOf("fault/any", "", totalOf(faults));
 }
 
 function* countFaultPoints(suite: SuiteResult, { stoppedBy }: CampaignFacts): Iterable<ObligationCounts> {
@@ -113,11 +113,7 @@ function* countFaultPoints(suite: SuiteResult, { stoppedBy }: CampaignFacts): It
   // More time does not help an operator that fails even without faults.
   const why = stoppedBy === "time" && suite.unknown.length === 0 ? `, ${adviceOnTime(suite)}` : "";
   const reason = `none of ${pluralize(tries.length, "fault point")} was tried${why}`;
-  yield countOf(
-    "fault-points/any",
-    reason,
-    sumBy(tries, (count) => count),
-  );
+  yield countOf("fault-points/any", reason, totalOf(faultPoints));
   // A listed kind that no run has injected is already named.
   if (tries.some(Boolean))
     yield countOf("fault-points/all", "", Number(![...tries, ...Object.values(workloads)].includes(0)));

@@ -29,11 +29,8 @@ export function preexistingCaveat(
 ): string | null {
   if (preexisting.length === 0 || base === undefined) return null;
   const properties = joinNames([...new Set(preexisting.map(({ property }) => property))]);
-  const times = pluralize(
-    preexisting.reduce((sum, { occurrences }) => sum + occurrences, 0),
-    "time",
-  );
-  return `${suite}: the base ${describeBase(base)} also violates ${properties}. That happened ${times}.`;
+  const count = sumBy(preexisting, ({ occurrences }) => occurrences);
+  return `${suite}: the base ${describeBase(base)} also violates ${properties}. That happened ${pluralize(count, "time")}.`;
 }
 
 /** Old bugs may hide a new one, if they end many runs or have become more frequent. */
