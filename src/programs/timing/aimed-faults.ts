@@ -2,14 +2,12 @@ import type { ClientOperation } from "../../api/clients/operations.ts";
 import { type FaultScope, singleFault } from "../../api/faults.ts";
 import { postpone } from "../../api/generator/gaps.ts";
 import { inTimeOrder, weighted } from "../../engine/generators/arbitrary.ts";
+import type { Episode } from "../../engine/generators/episode.ts";
 import { type Arbitrary, fc } from "../../engine/harness/suite/fast-check.ts";
 import type { Fault } from "../../engine/simulator/faults.ts";
 import type { Requests } from "./observer.ts";
 
-export interface Actions {
-  readonly workload: readonly ClientOperation[];
-  readonly faults: readonly Fault[];
-}
+export type Actions = Episode<ClientOperation>;
 
 /**
  * The probability weight of each kind of fault. Faults that leave a process with half-done work are more frequent;

@@ -43,11 +43,7 @@ export class RunHashes {
   }
 
   #grow(): void {
-    const runs = new Uint32Array(2 * this.#count);
-    const hashes = new BigUint64Array(2 * this.#count);
-    runs.set(this.#runs);
-    hashes.set(this.#hashes);
-    this.#runs = runs;
-    this.#hashes = hashes;
+    this.#runs = new Uint32Array(this.#runs.buffer.transfer(2 * this.#runs.byteLength));
+    this.#hashes = new BigUint64Array(this.#hashes.buffer.transfer(2 * this.#hashes.byteLength));
   }
 }

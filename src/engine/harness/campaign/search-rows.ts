@@ -56,7 +56,7 @@ export function describeRun(
 }
 
 /** Adds up the rows with the same name. Their hashes are added too, so the order of batches and shards does not matter. */
-export function addSearchRows(rows: readonly SearchRow[], added: readonly SearchRow[]): readonly SearchRow[] {
+export function addSearchRows(added: readonly SearchRow[], rows: readonly SearchRow[] = []): readonly SearchRow[] {
   const byName = new Map(rows.map((row) => [row.name, row]));
   for (const row of added) {
     const { attempts, events, wallSeconds, hash } = byName.get(row.name) ?? NO_ATTEMPTS;

@@ -7,10 +7,8 @@ import type { CampaignResult, KnownFindingRow, SuiteResult } from "./result.ts";
 
 /** Adds up the searches that have made attempts beside the numbered runs. */
 export function sideSearchesOf(results: readonly Pick<SuiteResult, "searches">[]): readonly SearchRow[] {
-  return addSearchRows(
-    [],
-    results.flatMap(({ searches = [] }) => searches).filter(({ isMain, attempts }) => !isMain && attempts > 0),
-  );
+  const rows = results.flatMap(({ searches = [] }) => searches);
+  return addSearchRows(rows.filter(({ isMain, attempts }) => !isMain && attempts > 0));
 }
 
 /** Returns a hash of the attempts of all searches. The field `hash` covers only the numbered runs. */

@@ -1,10 +1,12 @@
 /** Advances the world of a run, within the run's limits on events and on slowness. */
+
 import type { MachineTypes, Micros } from "../../../../models/kernel/index.ts";
 import type { Agenda } from "../../simulator/agenda.ts";
 import { ChosenAgenda } from "../../simulator/chooser.ts";
 import type { WorldEvent } from "../../simulator/process.ts";
 import type { World } from "../../simulator/world.ts";
 import type { Monitors } from "./monitors.ts";
+import type { RunOptions } from "./run.ts";
 
 /**
  * A fork of a run: it follows the scenario up to the event `afterEvent`, then switches to another seed and runs events
@@ -15,13 +17,6 @@ export interface Variation {
   readonly seed: number;
   /** Whether the fault phase ends at that event, so that the later faults and operations are left out. */
   readonly heals?: boolean;
-}
-
-/** The options of a run that the driver applies. `RunOptions` describes them. */
-interface DriverOptions {
-  readonly eventsMax?: number;
-  readonly variation?: Variation;
-  readonly toleratesSlowness?: ((reason: string) => boolean) | undefined;
 }
 
 const EVENTS_MAX = 2_000_000;
@@ -35,7 +30,7 @@ export class Driver<T extends MachineTypes> {
   readonly #monitors: Monitors<T>;
   readonly #eventsMax: number;
   readonly #sliceEvents: number;
-  readonly #toleratesSlowness: DriverOptions["toleratesSlowness"];
+  readonly #toleratesSlowness: RunOptions["toleratesSlowness"];
   /** The variation that has yet to be applied, or null. */
   #variation: Variation | null;
 
@@ -43,7 +38,7 @@ export class Driver<T extends MachineTypes> {
     world: World<T>,
     agenda: Agenda<WorldEvent<T>>,
     monitors: Monitors<T>,
-    options: DriverOptions,
+    options: RunOptions,
     sliceEvents: number,
   ) {
     this.world = world;

@@ -5,8 +5,9 @@
  * The phases are generators that yield the virtual time between slices of events, so that a caller can pause a run.
  */
 
-import type { MachineTypes, Micros, RequestId } from "../../../../models/kernel/index.ts";
-import { countOf, joinCounts } from "../../checkers/obligations.ts";
+import type { Draft, MachineTypes, Micros, RequestId } from "../../../../models/kernel/index.ts";
+import { countOf, countsBySubject, joinCounts } from "../../checkers/obligations.ts";
+import { remarkFieldsOf } from "../../checkers/remarks.ts";
 import { FAULT_KINDS, FaultInjector } from "../../simulator/faults.ts";
 import { inScope, stepsInScope } from "../../simulator/scope/index.ts";
 import type { Director } from "../../simulator/script/agenda.ts";
@@ -19,7 +20,7 @@ import { Convergence } from "./convergence.ts";
 import { Driver, type Variation } from "./driver.ts";
 import { FaultPhase } from "./fault-phase.ts";
 import { Monitors } from "./monitors.ts";
-import { type RunResult, resultOf } from "./run-result.ts";
+import type { RunResult } from "./run-result.ts";
 import { bootAll, prepareProcesses } from "./start-up.ts";
 
 export type { ExemptObject, MissedAction, RunResult, Verdict, Violation } from "./run-result.ts";
@@ -120,33 +121,55 @@ class Run<T extends MachineTypes> {
     return this.#result(exemption);
   }
 
-  /** @param exemption the reason why the system did not have to converge, or null */
+  /**
+   * Builds the result of a run that has ended. Empty optional fields are left out.
+   *
+   * @param exemption the reason why the system did not have to converge, or null
+   */
   #result(exemption: string | null): RunResult {
     const suite = this.#suite;
     const scenario = this.#scenario;
     const monitors = this.#monitors;
-    return resultOf(this.#driver.world, {
-      clients: monitors.clients?.tally(),
-      remarks: [
-        ...(suite.remarks?.(scenario) ?? []),
-        ...(monitors.clients?.remarks?.() ?? []),
-        ...remarksOnComponent(suite, scenario),
-        ...remarksOnTolerated(scenario),
-        ...monitors.remarks(),
-        ...this.#faultPhase.remarks(monitors),
-      ],
-      obligations: joinCounts([
-        monitors.obligations(),
-        suite.obligationsOf?.(scenario),
-        suite.expectsMessages ? countOf("message/received", "", Number(this.#driver.world.hasDelivered)) : undefined,
-      ]),
+    const { world } = this.#driver;
+    const clients = monitors.clients?.tally();
+    const remarks = [
+      ...(suite.remarks?.(scenario) ?? []),
+      ...(monitors.clients?.remarks?.() ?? []),
+      ...remarksOnComponent(suite, scenario),
+      ...remarksOnTolerated(scenario),
+      ...monitors.remarks(),
+      ...this.#faultPhase.remarks(monitors),
+    ];
+    const obligations = joinCounts([
+      monitors.obligations(),
+      suite.obligationsOf?.(scenario),
+      suite.expectsMessages ? countOf("message/received", "", Number(world.hasDelivered)) : undefined,
+    ]);
+    const missed = this.#faultPhase.missedActions(world, this.#faults);
+    const faultCounts: Record<string, number> = {};
+    for (const [kind, count] of world.faultCounts) faultCounts[kind] = count;
+    // A walk has few steps, and spreading the optional fields would take as long as several of them.
+    const result: Draft<RunResult> = {
       verdict: monitors.verdict(),
-      reached: monitors.reached,
-      exemption,
-      exemptObjects: monitors.exemptObjects,
-      missed: this.#faultPhase.missedActions(this.#driver.world, this.#faults),
+      hash: world.hash.digest(),
+      events: world.events,
+      virtualUs: world.now,
+      reached: [...monitors.reached].sort(),
+      faultCounts,
+      coverage: world.coverage.table(),
+      excuse: exemption,
       choices: this.#driver.choices(),
-    });
+    };
+    if (monitors.exemptObjects.length > 0) result.exemptObjects = monitors.exemptObjects;
+    if (missed.length > 0) result.missed = missed;
+    if (clients !== undefined) result.clients = clients;
+    if (remarks.length > 0) Object.assign(result, remarkFieldsOf(remarks));
+    if (obligations !== undefined) {
+      result.obligations = obligations;
+      const doubts = countsBySubject(obligations, "property/undoubted");
+      if (Object.keys(doubts).length > 0) result.doubts = doubts;
+    }
+    return result;
   }
 }
 

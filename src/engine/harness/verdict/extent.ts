@@ -36,10 +36,7 @@ export function otherComponents(component: string | undefined): readonly string[
 }
 
 function describeAttempts(suites: readonly SuiteResult[], component: string | undefined): string {
-  const rows = addSearchRows(
-    [],
-    suites.flatMap(({ searches = [] }) => searches),
-  ).filter(({ attempts }) => attempts > 0);
+  const rows = addSearchRows(suites.flatMap(({ searches = [] }) => searches)).filter(({ attempts }) => attempts > 0);
   const made = joinNames(rows.map(({ attempts, noun }) => pluralize(attempts, noun)));
   return component === undefined ? made : `${made} of ${component}`;
 }
