@@ -12,7 +12,7 @@ export function sortedByKey<T>(record: Readonly<Record<string, T>>): Record<stri
 }
 
 /** Returns the number of items in a sorted list whose `numberOf` is at most `limit`. */
-export function countUpTo<T>(sorted: readonly T[], limit: number, numberOf: (item: T) => number): number {
+export function countUpTo<T>(sorted: ArrayLike<T>, limit: number, numberOf: (item: T) => number): number {
   let low = 0;
   let high = sorted.length;
   while (low < high) {

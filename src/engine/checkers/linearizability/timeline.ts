@@ -1,3 +1,4 @@
+import { countUpTo } from "../../simulator/collections.ts";
 import type { Call, SequentialModel } from "../history.ts";
 
 /** The invocations and answers of the calls about one object, in their order. */
@@ -89,19 +90,7 @@ function sortedReturns<Op>(calls: readonly Call<Op>[]): { returnTimes: Float64Ar
   const callOfReturn = new Int32Array(count);
   for (let call = 0; call < calls.length; call++) {
     const { returnedAt } = calls[call]!;
-    if (returnedAt !== Number.POSITIVE_INFINITY) callOfReturn[indexOf(returnTimes, returnedAt)] = call;
+    if (returnedAt !== Number.POSITIVE_INFINITY) callOfReturn[countUpTo(returnTimes, returnedAt, Number) - 1] = call;
   }
   return { returnTimes, callOfReturn };
-}
-
-/** The position of a value in a sorted array that contains it. */
-function indexOf(sorted: Float64Array, value: number): number {
-  let low = 0;
-  let high = sorted.length - 1;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if (sorted[middle]! < value) low = middle + 1;
-    else high = middle;
-  }
-  return low;
 }

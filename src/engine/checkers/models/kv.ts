@@ -1,3 +1,4 @@
+import { lowerBound } from "../../../../models/kernel/ordered-map.ts";
 import type { SequentialModel } from "../history.ts";
 
 /** An operation of a key-value store. */
@@ -55,16 +56,7 @@ export const kvModel: SequentialModel<KvState, KvOp> = {
  */
 function mergeStates(ops: readonly KvOp[]): { merge(state: KvState): KvState } {
   const answers = ops.flatMap(({ kind, value }) => (kind === "get" ? (value ?? []) : [])).sort();
-  const isRead = (prefix: string) => {
-    let low = 0;
-    let high = answers.length;
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if (answers[middle]! < prefix) low = middle + 1;
-      else high = middle;
-    }
-    return answers[low]?.startsWith(prefix) === true;
-  };
+  const isRead = (prefix: string) => answers[lowerBound(answers, prefix)]?.startsWith(prefix) === true;
   let unread = "?";
   while (isRead(unread)) unread += unread;
   const merge = (state: KvState): KvState =>

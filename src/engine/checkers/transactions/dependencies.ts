@@ -1,3 +1,4 @@
+import { countUpTo } from "../../simulator/collections.ts";
 import {
   type Graph,
   GraphBuilder,
@@ -178,7 +179,7 @@ function timesOfWrites(
     if (writer < 0) continue;
     const { invokedAt } = transactions[transaction]!;
     lastRead.set(found, Math.max(lastRead.get(found) ?? 0, invokedAt));
-    const next = firstAfter(byStart, transactions[writer]!.returnedAt, (write) => at(write).invokedAt);
+    const next = countUpTo(byStart, transactions[writer]!.returnedAt, (write) => at(write).invokedAt);
     for (const write of soonest[next]!)
       if (write !== null) graph.edge(transaction, write.writer, RW_IN_TIME, write.version);
   }
@@ -194,18 +195,6 @@ function timesOfWrites(
         if ((lastRead.get(after.version) ?? 0) > at(before).returnedAt)
           graph.edge(before.writer, after.writer, WW_IN_TIME, after.version);
     }
-}
-
-/** Returns the index of the first item in a sorted list for which `of(item)` is greater than `number`. */
-function firstAfter<T>(sorted: readonly T[], number: number, of: (item: T) => number): number {
-  let low = 0;
-  let high = sorted.length;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if (of(sorted[middle]!) > number) high = middle;
-    else low = middle + 1;
-  }
-  return low;
 }
 
 /**
