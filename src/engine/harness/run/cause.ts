@@ -18,6 +18,11 @@ export function normalizeMessage(text: string): string {
     .replace(/…(?:(?:,? and |,? or |, | )…)+/g, "…");
 }
 
+/** Returns the process ids in an explanation that have no digit, by which {@link normalizeMessage} knows a name. */
+export function unmaskedIdsIn(explanation: string, processes: readonly { readonly id: string }[]): readonly string[] {
+  return processes.map(({ id }) => id).filter((id) => !/\d/.test(id) && explanation.includes(id));
+}
+
 const LETTER = /(?<![^\s(])[a-z](?![^\s,;:)])/gi;
 
 interface Explained {

@@ -1,4 +1,5 @@
 /** The clients and the monitors that observe one run, and the verdict that follows from their reports. */
+
 import type { MachineTypes } from "../../../../models/kernel/index.ts";
 import { joinCounts, type ObligationCounts } from "../../checkers/obligations.ts";
 import { type Evidence, type Monitor, obligationsOf, type Property } from "../../checkers/property.ts";
@@ -10,6 +11,7 @@ import type { RunClients } from "../suite/run-hooks.ts";
 import type { Scenario } from "../suite/scenario.ts";
 import type { AnySuite } from "../suite/suite.ts";
 import { applicableProperties } from "./applicable-properties.ts";
+import { unmaskedIdsIn } from "./cause.ts";
 import { checkHooks } from "./monitor-hooks.ts";
 import type { ExemptObject, Verdict, Violation } from "./run-result.ts";
 
@@ -194,7 +196,7 @@ export class Monitors<T extends MachineTypes> {
     // `problems.forEach(violate)` passes a list as the third argument.
     const named = typeof code === "string" && { code };
     const origin = world.originUs > 0 && { originUs: world.originUs };
-    const processes = world.processes.map(({ id }) => id).filter((id) => !/\d/.test(id) && explanation.includes(id));
+    const processes = unmaskedIdsIn(explanation, world.processes);
     const optional = { ...named, ...origin, ...(processes.length > 0 && { processes }) };
     this.#violation = { property, explanation, evidence, event: world.events, atUs: world.now, ...optional };
     world.tell(() => `violated ${property}: ${explanation}`, noticeEvent({ kind: "violation", property, explanation }));
