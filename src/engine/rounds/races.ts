@@ -26,6 +26,10 @@ const SETTINGS = {
 };
 /** The probabilities that a hindered operation pauses, that a paused one goes on, and that all go on in a copy. */
 const SHARES = { pause: 0.7, resume: 0.4, release: 0.6 };
+/** The probabilities that all requests of a plan have one kind, and that a crash hits the process of the operation. */
+const AIMS = { sameRequestKind: 0.5, ownCrash: 0.5 };
+/** The probabilities that a paused operation goes on with a timeout, and that timers fire after all have gone on. */
+const TIMERS = { atResume: 0.5, afterRelease: 0.25 };
 const CHANGES_MAX = 12;
 const SHAPES_MAX = 8;
 /** The numbers of timeouts for which an operation waits. Several retries may be needed to outlast a lease or a lock. */
@@ -45,7 +49,7 @@ export class Races {
     this.#course = course;
     this.#facts = facts;
     this.#draws = draws;
-    this.#shared = { addsServices: false, ...(draws.chance(0.5) && { requestKind: draws.bits() }) };
+    this.#shared = { addsServices: false, ...(draws.chance(AIMS.sameRequestKind) && { requestKind: draws.bits() }) };
   }
 
   /** Adds the operations to the plan. Yields copies in which all paused ones go on. */
@@ -70,7 +74,7 @@ export class Races {
       const waited = waits ? this.#add({ ...obstacles, kind: "run", process, timeouts: draws.pick(WAITS) }) : null;
       const isHindered = (waited ?? played).isCut || obstacles.isPartial || obstacles.heldShape >= 0;
       if (isHindered && draws.chance(SHARES.pause)) this.#paused.add(process);
-      if (draws.chance(crash)) this.#add({ kind: "crash", ...(draws.chance(0.5) && { process }) });
+      if (draws.chance(crash)) this.#add({ kind: "crash", ...(draws.chance(AIMS.ownCrash) && { process }) });
       if (draws.chance(oldMessage)) this.#deliverOld();
       if (number > 0 && number < count - 1 && draws.chance(SHARES.release)) yield this.#released();
     }
@@ -89,7 +93,7 @@ export class Races {
     if (number > 1 && this.#paused.size > 0 && draws.chance(SHARES.resume)) {
       const process = draws.pick([...this.#paused]);
       this.#paused.delete(process);
-      const kind = hasTimers(process) && draws.chance(0.5) ? "timer" : "backlog";
+      const kind = hasTimers(process) && draws.chance(TIMERS.atResume) ? "timer" : "backlog";
       return this.#add({ ...obstacles, kind, process, timeouts: 1 });
     }
     const waiting = [...processes.keys()].filter((process) => hasTimers(process) && !this.#paused.has(process));
@@ -122,7 +126,7 @@ export class Races {
     const copy = this.#course.copy();
     for (const process of draws.sample([...copy.execution.processes.keys()], this.#size))
       copy.add(quietRound(draws, { kind: "backlog", process }));
-    if (draws.chance(0.25)) copy.add(quietRound(draws, { kind: "run", timeouts: 2 }));
+    if (draws.chance(TIMERS.afterRelease)) copy.add(quietRound(draws, { kind: "run", timeouts: 2 }));
     return copy;
   }
 

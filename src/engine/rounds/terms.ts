@@ -24,11 +24,25 @@ const SETTINGS = {
 };
 /** The share of the plans in which one replica misses everything from the start. */
 const ABSENCE_SHARE = 0.4;
+/** The probabilities that all rounds of a plan have these settings, and that all its requests have one kind. */
+const SHARED = { restarts: 0.3, addsLate: 0.1, cutsOff: 0.1, sameRequestKind: 0.5 };
 const TAKEOVER_TRIES = 4;
+/** The probabilities that a candidate has taken part before, that a retry has a bare majority, and that a spare votes. */
+const ELECTION = { involved: 0.6, bareMajority: 0.3, spareVoter: 0.1 };
 /** The probabilities of the parts of a term. */
 const PARTS = { catchUp: 0.7, earlyCatchUp: 0.25, lastRequests: 0.7, backlog: 0.7 };
 /** The probabilities that a catch-up ends in a crash, and that a request or the leader's failure follows one of its parts. */
 const CATCH_UP = { aimedCrash: 0.4, request: 0.08, leaderFails: 0.7 };
+/** The probabilities that a catch-up is for a stale replica, resumes the last round, and ends the replica's absence. */
+const REPLICA = { stale: 0.8, resumes: 0.3, returns: 0.5 };
+/** The probabilities that the replica crashes when its leader fails, and that the leader's last messages then arrive. */
+const AFTER_LEADER = { crash: 0.3, backlog: 0.5 };
+/** The probabilities that another replica then takes over, or talks to the replica alone, by whether it has taken part. */
+const OTHER_REPLICA = { takeover: 0.4, involvedPair: 0.7, pair: 0.2 };
+/** The probabilities that nobody hears of a leader's last requests, and that the follower which does is absent later. */
+const LAST_REQUESTS = { unheard: 0.5, absence: 0.6 };
+/** The share of the backlogs that go to the replica with the most waiting messages. */
+const LAGGING_SHARE = 0.7;
 /** The numbers of changes in each part of a catch-up. */
 const CATCH_UP_PARTS = [
   [1, 1],
@@ -65,10 +79,10 @@ export class Terms {
     this.#absent = this.#replicas.length > 2 && draws.chance(ABSENCE_SHARE) ? draws.pick(this.#replicas) : -1;
     this.#requests = draws.pick(SETTINGS.requests);
     this.#shared = {
-      restarts: draws.chance(0.3),
-      addsLate: draws.chance(0.1),
-      cutsOff: draws.chance(0.1),
-      ...(draws.chance(0.5) && { requestKind: draws.bits() }),
+      restarts: draws.chance(SHARED.restarts),
+      addsLate: draws.chance(SHARED.addsLate),
+      cutsOff: draws.chance(SHARED.cutsOff),
+      ...(draws.chance(SHARED.sameRequestKind) && { requestKind: draws.bits() }),
     };
   }
 
@@ -112,10 +126,13 @@ export class Terms {
     if (first !== undefined) return this.#begin(first, this.#majorityWith(first, others(first)));
     const involved = candidates.filter((one) => this.#involved.has(one));
     for (let tries = 0; tries < TAKEOVER_TRIES && candidates.length > 0; tries++) {
-      const process = draws.pick(involved.length > 0 && tries < 2 && draws.chance(0.6) ? involved : candidates);
-      let group = tries === 0 || draws.chance(0.3) ? this.#majorityWith(process, others(process)) : groupOf(candidates);
+      const isInvolved = involved.length > 0 && tries < 2 && draws.chance(ELECTION.involved);
+      const process = draws.pick(isInvolved ? involved : candidates);
+      const isBare = tries === 0 || draws.chance(ELECTION.bareMajority);
+      let group = isBare ? this.#majorityWith(process, others(process)) : groupOf(candidates);
       const spare = [this.#absent, this.#leader].filter((one) => one >= 0);
-      if (2 * candidates.length <= this.#replicas.length || draws.chance(0.1)) group |= groupOf(draws.sample(spare, 1));
+      if (2 * candidates.length <= this.#replicas.length || draws.chance(ELECTION.spareVoter))
+        group |= groupOf(draws.sample(spare, 1));
       const played = this.#takeOver(this.#course, process, group);
       if (played !== null) return this.#begin(played.process, group);
     }
@@ -149,9 +166,9 @@ export class Terms {
     const outside = this.#replicas.filter((one) => !isIn(group, one));
     if (outside.length === 0) return;
     const stale = outside.filter((one) => one === this.#former || one === this.#absent);
-    const replica = draws.pick(stale.length > 0 && draws.chance(0.8) ? stale : outside);
+    const replica = draws.pick(stale.length > 0 && draws.chance(REPLICA.stale) ? stale : outside);
     const aimsCrash = draws.chance(CATCH_UP.aimedCrash);
-    let resumes = draws.chance(0.3);
+    let resumes = draws.chance(REPLICA.resumes);
     for (const changes of draws.pick(CATCH_UP_PARTS)) {
       const before = this.#course.execution;
       this.#replicate(groupOf([this.#leader, replica]), { resumes, aimsCrash, changes });
@@ -164,7 +181,7 @@ export class Terms {
       resumes = true;
     }
     if (crashes) this.#add(this.#course, { kind: "crash", process: replica, group: 1 << replica });
-    if (replica === this.#absent && draws.chance(0.5)) this.#absent = -1;
+    if (replica === this.#absent && draws.chance(REPLICA.returns)) this.#absent = -1;
     this.#involved.add(replica);
   }
 
@@ -173,21 +190,26 @@ export class Terms {
     const draws = this.#draws;
     const group = ~(1 << this.#leader);
     const start = this.#course.copy();
-    if (draws.chance(0.3)) {
+    if (draws.chance(AFTER_LEADER.crash)) {
       const { messages } = start.execution;
       const last = messages.waiting.findLast(({ from, to }) => from === this.#leader && to !== replica);
       this.#add(start, { kind: "crash", process: replica, group: 1 << replica });
-      if (last !== undefined && draws.chance(0.5)) this.#add(start, { kind: "backlog", process: last.to, group });
+      if (last !== undefined && draws.chance(AFTER_LEADER.backlog))
+        this.#add(start, { kind: "backlog", process: last.to, group });
       yield start;
     }
     for (const process of this.#replicas) {
       if (process === this.#leader) continue;
       const led = start.copy();
-      if ((process === replica || draws.chance(0.4)) && this.#takeOver(led, process, group) !== null) {
+      if (
+        (process === replica || draws.chance(OTHER_REPLICA.takeover)) &&
+        this.#takeOver(led, process, group) !== null
+      ) {
         this.#add(led, { kind: "resume", process, group, resumes: true });
         yield led;
       }
-      if (process === replica || !draws.chance(this.#involved.has(process) ? 0.7 : 0.2)) continue;
+      const pairShare = this.#involved.has(process) ? OTHER_REPLICA.involvedPair : OTHER_REPLICA.pair;
+      if (process === replica || !draws.chance(pairShare)) continue;
       const paired = start.copy();
       this.#add(paired, { kind: "run", process, group: groupOf([process, replica]), timeouts: PAIR_TIMEOUTS });
       yield paired;
@@ -199,11 +221,12 @@ export class Terms {
     const draws = this.#draws;
     this.#request(draws.pick(hasCommitted ? [1, 1, 2, 3] : [0, 1, 2, 3]));
     const followers = this.#followers;
-    if (followers.length === 0 || draws.chance(0.5)) return;
+    if (followers.length === 0 || draws.chance(LAST_REQUESTS.unheard)) return;
     const follower = draws.pick(followers);
     this.#replicate(groupOf([this.#leader, follower]), { changes: draws.pick([1, 2, UNLIMITED, UNLIMITED]) });
     // The partition may last, if the other followers are a majority.
-    if (2 * (followers.length - 1) > this.#replicas.length && draws.chance(0.6)) this.#absent = follower;
+    if (2 * (followers.length - 1) > this.#replicas.length && draws.chance(LAST_REQUESTS.absence))
+      this.#absent = follower;
   }
 
   /** A process, mostly the one that has missed most, gets the messages of all terms at once. */
@@ -211,7 +234,7 @@ export class Terms {
     const { waiting } = this.#course.execution.messages;
     const counts = this.#replicas.map((one) => waiting.filter(({ to }) => to === one).length);
     const lagging = this.#replicas[counts.indexOf(Math.max(...counts))]!;
-    const process = this.#draws.chance(0.7) ? lagging : this.#draws.pick(this.#replicas);
+    const process = this.#draws.chance(LAGGING_SHARE) ? lagging : this.#draws.pick(this.#replicas);
     const copy = this.#course.copy();
     this.#add(copy, { kind: "backlog", process, group: groupOf([process, this.#leader]), timeouts: 2 });
     yield copy;
