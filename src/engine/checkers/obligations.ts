@@ -437,14 +437,14 @@ export const OBLIGATIONS = {
     reason: (answers) => `${answers} could not be checked`,
   },
   "postgres/commits-probed": {
-    text: "If a simulation has a safety property, the probe of Postgres runs between any two commits that write.",
+    text: "If a simulation has an invariant, the probe of Postgres runs between any two commits that write.",
     remedy: "Send each transaction as a request of its own, and do not commit within a procedure or a DO block.",
     unmet: "undecided",
     sizeMin: "part",
     reason: (host) => `${host} committed several transactions at once, so its probe missed the states between them`,
   },
   "postgres/probe-unblocked": {
-    text: "If a simulation has a safety property, no table lock delays the probe of Postgres.",
+    text: "If a simulation has an invariant, no table lock delays the probe of Postgres.",
     remedy:
       "Lock the table IN EXCLUSIVE MODE, which allows reads, and move migrations to the option schema. Or use eventually in place of always.",
     unmet: "undecided",
