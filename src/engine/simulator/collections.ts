@@ -12,7 +12,7 @@ export function sortedByKey<T>(record: Readonly<Record<string, T>>): Record<stri
 }
 
 /** Returns the number of items in a sorted list whose `numberOf` is at most `limit`. */
-export function countUpTo<T>(sorted: readonly T[], limit: number, numberOf: (item: T) => number): number {
+export function countUpTo<T>(sorted: ArrayLike<T>, limit: number, numberOf: (item: T) => number): number {
   let low = 0;
   let high = sorted.length;
   while (low < high) {
@@ -21,6 +21,10 @@ export function countUpTo<T>(sorted: readonly T[], limit: number, numberOf: (ite
     else high = middle;
   }
   return low;
+}
+
+export function addCount(counts: Record<string, number>, name: string): void {
+  counts[name] = (counts[name] ?? 0) + 1;
 }
 
 /** Adds the counts of `from` to those of `to`, and returns `to`. */
@@ -52,4 +56,8 @@ export function differingFields(one: unknown, other: unknown, path = "$"): reado
 /** Whether a value is an object or an array. */
 export function isComposite(value: unknown): value is object {
   return typeof value === "object" && value !== null;
+}
+
+export function totalOf(counts: Readonly<Record<string, number>>): number {
+  return sumBy(Object.values(counts), (count) => count);
 }
