@@ -28,8 +28,7 @@ class Findings {
   /** Returns undefined for a member that a string, a list or a file has as well, because that shows no object. */
   field(name: string): Findings | undefined {
     if (this.#isNested && /^(length|size|constructor|prototype|toString|__proto__)$/.test(name)) return undefined;
-    if (!this.#fields.has(name)) this.#fields.set(name, new Findings(true));
-    return this.#fields.get(name)!;
+    return this.#fields.getOrInsertComputed(name, () => new Findings(true));
   }
 
   get body(): Body | null {

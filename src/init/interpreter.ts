@@ -305,8 +305,7 @@ export class Interpreter {
       case "Identifier": {
         const { name } = node;
         if (!/^(process|Object|Promise)$/.test(name)) return lookUp(scope, name);
-        if (!this.#globals.has(name)) this.#globals.set(name, new Thing("external", name));
-        return this.#globals.get(name);
+        return this.#globals.getOrInsertComputed(name, () => new Thing("external", name));
       }
       case "MemberExpression":
       case "OptionalMemberExpression":

@@ -71,7 +71,7 @@ class Routers {
   }
 
   #add(router: Thing, entry: Entry): Thing {
-    this.#entries.set(router, [...(this.#entries.get(router) ?? []), entry]);
+    this.#entries.getOrInsert(router, []).push(entry);
     return router;
   }
 

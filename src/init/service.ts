@@ -21,8 +21,6 @@ import { withTableBodies } from "./tables.ts";
 import { findVariables } from "./variables.ts";
 import { findWorkers, type Worker } from "./workers.ts";
 
-export type { Route };
-
 /** A program detected in a project, with everything that the project's files reveal about it. */
 export interface DetectedService {
   /** The program's main file, relative to the project. */

@@ -107,8 +107,7 @@ async function collect(project: Project, entries: readonly string[], resolver: P
         imports.set(specifier, relative(root, found));
         waiting.add(relative(root, found));
       } else if (!isNeeded || (found !== "" && !found.includes("/node_modules/"))) continue;
-      else if (!specifier.startsWith("."))
-        packages.set(packageOf(specifier), packages.get(packageOf(specifier)) ?? path);
+      else if (!specifier.startsWith(".")) packages.getOrInsert(packageOf(specifier), path);
       else if (found === "" && !project.has(`${resolve(root, dirname(path), specifier.replace(/\.js$/, ""))}.d.ts`))
         missing.set(specifier, path);
     }

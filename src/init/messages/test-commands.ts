@@ -38,7 +38,7 @@ export async function findTestCommands(
   const commands = scriptCommandsOf(project, /--bin\b/).filter(isMaelstromTest);
   if (commands.length === 0) return [];
   const builds = scriptCommandsOf(project, /\b(build|install)\b/).flatMap((command) => goBuildOf(command) ?? []);
-  const finder = new ProgramFinder(project, await programs(), builds);
+  const all = await programs();
   return commands.map((command) => {
     const { options, args } = parseOptions(command.words.slice(command.words.indexOf("test") + 1));
     const workload = options.get("--workload") ?? options.get("-w") ?? "lin-kv";
@@ -46,7 +46,7 @@ export async function findTestCommands(
     return {
       file: command.file,
       isQuoted: command.isQuoted,
-      program: finder.find(command, options.get("--bin") ?? UNKNOWN),
+      program: findProgram(project, all, builds, command, options.get("--bin") ?? UNKNOWN),
       workload: isKnown(workload) ? workload : null,
       nodes: Number.isInteger(nodes) && nodes > 0 ? nodes : null,
       hasPartitions: options.has("--nemesis"),
@@ -106,59 +106,49 @@ const plainName = (path: string) =>
 /** Returns the value if all are the same, and otherwise null. */
 const onlyOf = (values: readonly string[]) => (new Set(values).size === 1 ? values[0]! : null);
 
-class ProgramFinder {
-  readonly #project: Project;
-  readonly #programs: readonly NamedProgram[];
-  readonly #builds: readonly GoBuild[];
-
-  constructor(project: Project, programs: readonly NamedProgram[], builds: readonly GoBuild[]) {
-    this.#project = project;
-    this.#programs = programs;
-    this.#builds = builds;
-  }
-
-  /** Returns the source of a command's `--bin`. The best evidence comes first, and an ambiguous one is skipped. */
-  find({ file, folder }: ScriptCommand, bin: string): string | null {
-    const path = pathIn(folder, bin);
-    const name = plainName(path);
-    const home = posix.dirname(file);
-    const own = this.#builds.filter((build) => build.file === file);
-    const isNamed = ({ output }: GoBuild) => output !== null && isKnown(name) && plainName(output) === name;
-    const among = (fits: (one: NamedProgram) => boolean) => this.#programs.filter(fits).map(({ program }) => program);
-    const named = among(({ names }) => names.some((one) => plainName(one) === name));
-    const nearby = among(({ program }) => home === "." || `${program}/`.startsWith(`${home}/`));
-    const candidates = [
-      // A script in a folder of scripts usually runs from the root.
-      this.#nodeProgramsAt(path),
-      this.#nodeProgramsAt(pathIn("", bin)),
-      this.#builtBy(own.filter(({ output }) => output === path)),
-      this.#builtBy(own.filter(isNamed)),
-      named.filter((program) => nearby.includes(program)),
-      this.#builtBy(this.#builds.filter(isNamed)),
-      named,
-      this.#builtBy(own.filter(({ output }) => output === null)),
-      nearby,
-    ];
-    return candidates.map(onlyOf).find((program) => program !== null) ?? null;
-  }
-
-  /** Returns the Node program at a path, or those that a shell script at this path starts. */
-  #nodeProgramsAt(path: string): readonly string[] {
-    const project = this.#project;
-    if (/^(\/|~|\.\.\/)/.test(path)) return [];
-    const source = sourceOf(project, path);
-    if (source !== null) return [source];
-    const text = scriptTextOf(project, path);
-    const lines = text.split("\n").filter((line) => /\b(node|tsx)\b/.test(line));
-    const commands = lines.flatMap((line) => commandsOf(project, line));
-    return commands.flatMap((command) => launchesOf(project, command)).map((launch) => launch.file);
-  }
-
-  #builtBy(builds: readonly GoBuild[]): readonly string[] {
-    const isProgram = (path: string) => this.#programs.some(({ program }) => program === path);
-    return builds.flatMap(({ source }) => {
+/** Returns the source of a command's `--bin`. The best evidence comes first, and an ambiguous one is skipped. */
+function findProgram(
+  project: Project,
+  programs: readonly NamedProgram[],
+  builds: readonly GoBuild[],
+  { file, folder }: ScriptCommand,
+  bin: string,
+): string | null {
+  const path = pathIn(folder, bin);
+  const name = plainName(path);
+  const home = posix.dirname(file);
+  const own = builds.filter((build) => build.file === file);
+  const isNamed = ({ output }: GoBuild) => output !== null && isKnown(name) && plainName(output) === name;
+  const among = (fits: (one: NamedProgram) => boolean) => programs.filter(fits).map(({ program }) => program);
+  const named = among(({ names }) => names.some((one) => plainName(one) === name));
+  const nearby = among(({ program }) => home === "." || `${program}/`.startsWith(`${home}/`));
+  const builtBy = (some: readonly GoBuild[]) =>
+    some.flatMap(({ source }) => {
       const paths = source.endsWith(".go") ? [source, posix.dirname(source)] : [source];
-      return paths.find(isProgram) ?? [];
+      return paths.find((one) => programs.some(({ program }) => program === one)) ?? [];
     });
-  }
+  const candidates = [
+    // A script in a folder of scripts usually runs from the root.
+    nodeProgramsAt(project, path),
+    nodeProgramsAt(project, pathIn("", bin)),
+    builtBy(own.filter(({ output }) => output === path)),
+    builtBy(own.filter(isNamed)),
+    named.filter((program) => nearby.includes(program)),
+    builtBy(builds.filter(isNamed)),
+    named,
+    builtBy(own.filter(({ output }) => output === null)),
+    nearby,
+  ];
+  return candidates.map(onlyOf).find((program) => program !== null) ?? null;
+}
+
+/** Returns the Node program at a path, or those that a shell script at this path starts. */
+function nodeProgramsAt(project: Project, path: string): readonly string[] {
+  if (/^(\/|~|\.\.\/)/.test(path)) return [];
+  const source = sourceOf(project, path);
+  if (source !== null) return [source];
+  const text = scriptTextOf(project, path);
+  const lines = text.split("\n").filter((line) => /\b(node|tsx)\b/.test(line));
+  const commands = lines.flatMap((line) => commandsOf(project, line));
+  return commands.flatMap((command) => launchesOf(project, command)).map((launch) => launch.file);
 }
