@@ -47,11 +47,9 @@ export class AdmittingApi implements Pick<Api, "initial" | "serve"> {
 
   #serverFor(store: Store): Api {
     const disableAdmissionPlugins = disabledPluginsIn(store);
-    const key = disableAdmissionPlugins.join();
-    if (!this.#servers.has(key)) {
+    return this.#servers.getOrInsertComputed(disableAdmissionPlugins.join(), () => {
       const rules = { ...rulesWithCel(false), countsUids: true };
-      this.#servers.set(key, new Api(rules, { disableAdmissionPlugins, skipsPolicyStatus: true }));
-    }
-    return this.#servers.get(key)!;
+      return new Api(rules, { disableAdmissionPlugins, skipsPolicyStatus: true });
+    });
   }
 }

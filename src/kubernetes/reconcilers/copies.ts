@@ -2,7 +2,7 @@
  * Checks that the copies of a random value agree, such as a password in a Secret and in a database. The comparison of
  * outcomes cannot see that, because it allows any random value in each place.
  */
-import { isObject, memoized } from "../../../models/kernel/index.ts";
+import { isObject } from "../../../models/kernel/index.ts";
 import type { IgnoreRules } from "../operators/campaign/ignore.ts";
 import { idOf, isCompared, MASKED_TIME, masked } from "../operators/campaign/objects.ts";
 import { STATE } from "../operators/campaign/service-content.ts";
@@ -17,34 +17,26 @@ type Texts = ReadonlyMap<string, string>;
 
 const DECODED = " (decoded)";
 
-export class Copies {
-  readonly #textsOf: (state: Compared) => Texts;
-
-  constructor(ignored: IgnoreRules) {
-    this.#textsOf = memoized((state: Compared) => textsOf(state, ignored));
-  }
-
-  /**
-   * Describes two places that have different values, although they share a random one in all references.
-   *
-   * @param references the second one differs from the first only in its random values
-   */
-  mismatchIn(state: Compared, references: readonly Compared[]): string | null {
-    const [own, first, twin, ...others] = [state, ...references].map(this.#textsOf);
-    if (twin === undefined) return null;
-    const random = [...first!].filter(([place, text]) => twin.has(place) && twin.get(place) !== text);
-    for (const [one, ...copies] of Map.groupBy(random, ([, text]) => text).values())
-      for (const [place] of copies) {
-        const differs = (texts: Texts) =>
-          texts.has(place) && texts.has(one![0]) && texts.get(place) !== texts.get(one![0]);
-        if (differs(own!) && ![twin, ...others].some(differs))
-          return `${one![0]} differs from ${place}, but equals it without faults`.replaceAll(DECODED, "");
-      }
-    return null;
-  }
+/**
+ * Describes two places that have different values, although they share a random one in all references.
+ *
+ * @param references the second one differs from the first only in its random values
+ */
+export function mismatchOfCopies(own: Texts, references: readonly Texts[]): string | null {
+  const [first, twin, ...others] = references;
+  if (twin === undefined) return null;
+  const random = [...first!].filter(([place, text]) => twin.has(place) && twin.get(place) !== text);
+  for (const [one, ...copies] of Map.groupBy(random, ([, text]) => text).values())
+    for (const [place] of copies) {
+      const differs = (texts: Texts) =>
+        texts.has(place) && texts.has(one![0]) && texts.get(place) !== texts.get(one![0]);
+      if (differs(own) && ![twin, ...others].some(differs))
+        return `${one![0]} differs from ${place}, but equals it without faults`.replaceAll(DECODED, "");
+    }
+  return null;
 }
 
-function textsOf({ store, services }: Compared, ignored: IgnoreRules): Texts {
+export function textsOf({ store, services }: Compared, ignored: IgnoreRules): Texts {
   const texts = new Map<string, string>();
   for (const [resource, object] of objectsIn(store)) {
     const ignores = ignored(resource, object.metadata.name);

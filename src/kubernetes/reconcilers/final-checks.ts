@@ -6,7 +6,7 @@ import { differenceInObjects } from "../operators/campaign/comparison.ts";
 import { withoutErrorRecords } from "../operators/campaign/error-records.ts";
 import { stuckFinalizerOf } from "../operators/campaign/finalizers.ts";
 import { idOf, isBookkeeping } from "../operators/campaign/objects.ts";
-import { Copies } from "./copies.ts";
+import { mismatchOfCopies, textsOf } from "./copies.ts";
 import { fairSteps, type Settled, settle } from "./fair-run.ts";
 import { TIMED_OUT } from "./faults.ts";
 import { areCallsObserved } from "./memory.ts";
@@ -30,12 +30,11 @@ interface References {
 export class FinalChecks {
   readonly #world: Steps;
   readonly #survey: () => Survey;
-  readonly #copies: Copies;
+  readonly #textsOf = memoized((state: Compared) => textsOf(state, this.#world.setup.ignored));
 
   constructor(world: Steps, survey: () => Survey) {
     this.#world = world;
     this.#survey = survey;
-    this.#copies = new Copies(world.setup.ignored);
   }
 
   /** Whether the system only polls or retries from a state on, and undoes whatever it changes meanwhile. */
@@ -88,12 +87,7 @@ export class FinalChecks {
       if (runs.length === 0) return undefined;
       const references = runs.flat().map(this.#world.setup.outcomeOf);
       const outcome = withoutErrorRecords(this.#world.setup.outcomeOf(own), references, FAULT_ERRORS);
-      const difference =
-        differenceInObjects(outcome, references) ??
-        this.#copies.mismatchIn(
-          own,
-          runs.map(([first]) => first!),
-        );
+      const difference = differenceInObjects(outcome, references) ?? this.#mismatchIn(own, runs);
       if (difference === null || runs.length < count) return difference;
     }
   }
@@ -106,7 +100,10 @@ export class FinalChecks {
         return `after ${name}, ${event.who} throws ${event.ending.message}`;
     if (after.end.endless !== undefined) return `after ${name}, ${after.end.endless}`;
     if (after.state.store === state.store && after.state.services === state.services) return null;
-    const mismatch = this.#mismatchIn(state) === null ? this.#mismatchIn(after.state) : null;
+    // The references without edits show which places share a random value.
+    const mismatchIn = (one: State) =>
+      this.#mismatchIn(this.#comparedOf(one), this.#firstOf(this.#referencesFor([]), 2));
+    const mismatch = mismatchIn(state) === null ? mismatchIn(after.state) : null;
     if (mismatch !== null) return `after ${name}, ${mismatch}`;
     const outcomeOf = (one: State) => world.setup.outcomeOf(this.#comparedOf(one));
     const differenceFrom = (states: readonly State[]) =>
@@ -117,10 +114,9 @@ export class FinalChecks {
     return difference === null ? this.#replacedIn(state, after, name) : `${name} changes the result: ${difference}`;
   }
 
-  /** The references without edits show which places share a random value. */
-  #mismatchIn(state: State): string | null {
-    const references = this.#firstOf(this.#referencesFor([]), 2).map(([first]) => first!);
-    return this.#copies.mismatchIn(this.#comparedOf(state), references);
+  #mismatchIn(state: Compared, runs: readonly (readonly Compared[])[]): string | null {
+    const references = runs.map(([first]) => this.#textsOf(first!));
+    return mismatchOfCopies(this.#textsOf(state), references);
   }
 
   /** A new object may have the content of the one that it replaces, as after a needless rollout. */

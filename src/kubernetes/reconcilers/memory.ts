@@ -47,9 +47,7 @@ export class Memory {
     if (known !== undefined) return known as T;
     const result = compute();
     this.count(RESULT_BYTES + CHARACTER_BYTES * key.length);
-    const results = this.#results.get(owner);
-    if (results === undefined) this.#results.set(owner, new Map([[key, result]]));
-    else results.set(key, result);
+    this.#results.getOrInsertComputed(owner, () => new Map()).set(key, result);
     return result;
   }
 

@@ -196,10 +196,9 @@ export class ReconcilerNarrator implements Narrator<PlaybackTypes> {
   }
 
   #reading({ who, read, seen, stored }: Event<"read">): readonly Line[] {
-    this.#read.set(who, (this.#read.get(who) ?? new Set()).add(read.resource));
+    this.#read.getOrInsert(who, new Set()).add(read.resource);
     const lines = phrases.describeStaleRead(read, seen, stored);
-    const sightings = this.#sightings.get(who) ?? new Sightings();
-    this.#sightings.set(who, sightings);
+    const sightings = this.#sightings.getOrInsert(who, new Sightings());
     const replaced = sightings
       .take(read, seen)
       .map((object): Line => [`reads a new ${nameOf(object)}, but never saw that the old one was gone`, WEIGHT.turn]);

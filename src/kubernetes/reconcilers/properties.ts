@@ -1,6 +1,6 @@
 /** Checks the rules in a run of the simulator, and tells their violations from the limits of the simulation. */
 import { EMPTY_RESULT, type MonitorContext, type Property } from "../../engine/checkers/property.ts";
-import type { Fencing } from "./fencing.ts";
+import type { FencingHint } from "./fencing.ts";
 import type { FinalChecks } from "./final-checks.ts";
 import { describeRefusal, obstacleIn } from "./findings.ts";
 import { ignoredPartsIn, UNSCHEDULABLE } from "./ignored.ts";
@@ -9,6 +9,7 @@ import type { Move } from "./operations.ts";
 import { describeWaitingPod, whyUnschedulable } from "./pods.ts";
 import { type Rule, STOPS_WRITING } from "./rules.ts";
 import type { Setup } from "./setup.ts";
+import { withSuspects } from "./suspects.ts";
 import type { Reconciled } from "./types.ts";
 
 const STILL_CHANGING = "If regular work changes a field for ever, name it in the option ignore";
@@ -23,7 +24,12 @@ function gapIn({ allowUnsupported }: Setup, { state: { store }, end }: Playback)
 }
 
 /** Returns a rule as a property of the process that plays a scenario. */
-export function propertyOf(rule: Rule, setup: Setup, checks: FinalChecks, fencing: Fencing): Property<PlaybackTypes> {
+export function propertyOf(
+  rule: Rule,
+  setup: Setup,
+  checks: FinalChecks,
+  hintFor: FencingHint,
+): Property<PlaybackTypes> {
   const { judge: judgeIn, dependsOn: _, hint, ...fields } = rule;
   return {
     ...fields,
@@ -32,8 +38,9 @@ export function propertyOf(rule: Rule, setup: Setup, checks: FinalChecks, fencin
       const edits: string[] = [];
       let podsTogether = false;
       const violate: typeof given.violate = (explanation, evidence, code) => {
-        const faultHint = fencing.hintFor(rule, { moves, podsTogether }) ?? hint;
-        given.violate(explanation, faultHint === undefined ? evidence : { ...evidence, faultHint }, code);
+        const faultHint = hintFor(rule, { moves, podsTogether }) ?? hint;
+        const hinted = faultHint === undefined ? evidence : { ...evidence, faultHint };
+        given.violate(explanation, withSuspects(hinted, given.processes[0]!.state?.state.store), code);
       };
       const context = { ...given, violate };
       const judge = judgeIn(context as unknown as MonitorContext<Reconciled>, checks);

@@ -9,8 +9,7 @@ export class Sightings {
 
   /** Notes the result of a read. Returns its objects that had another uid at the last read of their name. */
   take({ resource, namespace, name }: Read, result: unknown): readonly KubeObject[] {
-    const known = this.#byResource.get(resource) ?? new Map<string, KubeObject>();
-    this.#byResource.set(resource, known);
+    const known = this.#byResource.getOrInsert(resource, new Map());
     const seen = [result ?? []].flat() as KubeObject[];
     const replaced = seen.filter((object) => isReplaced(known.get(keyOf(object)), object));
     if (name !== null) known.delete(keyFor(namespace, name));

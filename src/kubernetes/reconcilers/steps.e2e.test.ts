@@ -9,7 +9,7 @@ import { fairSteps } from "./fair-run.ts";
 import { generate as planOf } from "./generate.ts";
 import { Memory } from "./memory.ts";
 import { setupOf } from "./setup.ts";
-import { RememberedSteps } from "./steps.ts";
+import { rememberedSteps } from "./steps.ts";
 import { surveyOf } from "./survey.ts";
 import { childOf, findViolation, LAMPS, lamp, lamps, play, search } from "./testdata/harness.ts";
 import type { Reconciled, Reconciler } from "./types.ts";
@@ -53,7 +53,7 @@ describe("the memory", () => {
       desired: () => true,
     };
     const runsWith = (memory: Memory) => {
-      const steps = new RememberedSteps(new World(setupOf(simulation, new ApiServer(memory))));
+      const steps = rememberedSteps(new World(setupOf(simulation, new ApiServer(memory))));
       const survey = surveyOf(steps);
       return Array.from({ length: 25 }, (_, seed) => {
         const { moves, podsTogether } = planOf(steps, survey, seed);

@@ -3,10 +3,9 @@
  * run with their fixes, and leaves it undecided if it then holds.
  */
 import type { Pod } from "../../../models/machinery/kinds/index.ts";
-import type { Property } from "../../engine/checkers/property.ts";
+import type { Evidence } from "../../engine/checkers/property.ts";
 import { SUSPECTED_FINDINGS } from "../../engine/harness/edits/known-findings.ts";
 import { objectsOf, type Store, tableOf } from "../suites/small-worlds/api.ts";
-import type { PlaybackTypes } from "./machine.ts";
 
 const hasHad = (resource: string) => (store: Store) => tableOf(store, resource).creations > 0;
 
@@ -36,23 +35,9 @@ export const SUSPECTS = [
   { isPossible: hasPodWith("resources"), findings: ["score-ignores-pod-level-requests"] },
 ];
 
-/** Returns a property whose violations name the suspected findings. An exception is always the reconciler's own bug. */
-export function namingSuspects(property: Property<PlaybackTypes>): Property<PlaybackTypes> {
-  const monitor: typeof property.monitor = (context) =>
-    property.monitor({
-      ...context,
-      violate(explanation, evidence, code) {
-        const suspects = evidence?.["isException"] ? [] : suspectsIn(context.processes[0]!.state?.state.store);
-        context.violate(
-          explanation,
-          suspects.length ? { ...evidence, [SUSPECTED_FINDINGS]: suspects } : evidence,
-          code,
-        );
-      },
-    });
-  return { ...property, monitor };
-}
-
-function suspectsIn(store: Store | undefined): readonly string[] {
-  return SUSPECTS.flatMap(({ isPossible, findings }) => (store !== undefined && isPossible(store) ? findings : []));
+/** Adds the suspected findings to the evidence of a violation. An exception is always the reconciler's own bug. */
+export function withSuspects(evidence: Evidence | undefined, store: Store | undefined): Evidence | undefined {
+  if (store === undefined || evidence?.["isException"]) return evidence;
+  const suspects = SUSPECTS.flatMap(({ isPossible, findings }) => (isPossible(store) ? findings : []));
+  return suspects.length > 0 ? { ...evidence, [SUSPECTED_FINDINGS]: suspects } : evidence;
 }

@@ -35,21 +35,19 @@ export function refusal(message: string, place: string | null = null): Error {
  * @throws ContractError if the function defers work, or if its result depends on real time or randomness
  */
 export function callTrapped<R>(subject: string, work: () => R, isSame: (one: R, other: R) => boolean): R {
-  return withTraps(() => callWithEachExtreme(subject, work, isSame));
-}
-
-function callWithEachExtreme<R>(subject: string, work: () => R, isSame: (one: R, other: R) => boolean): R {
-  traps.wasRead = false;
-  const result = callArmed(subject, work);
-  // A function may read these sources only to log them.
-  for (const extreme of traps.wasRead ? EXTREMES : []) {
-    const { result: other, uses } = withOtherValues(extreme, () => callArmed(subject, work));
-    const [use] = uses;
-    if (use === undefined || isSame(result, other)) continue;
-    const remedy = "A reconciler can use context.uuid() and context.now(), and a service can count its ids";
-    throw refusal(`${subject} depends on ${use.source}, so no run could be repeated. ${remedy}`, use.place);
-  }
-  return result;
+  return withTraps(() => {
+    traps.wasRead = false;
+    const result = callArmed(subject, work);
+    // A function may read these sources only to log them.
+    for (const extreme of traps.wasRead ? EXTREMES : []) {
+      const { result: other, uses } = withOtherValues(extreme, () => callArmed(subject, work));
+      const [use] = uses;
+      if (use === undefined || isSame(result, other)) continue;
+      const remedy = "A reconciler can use context.uuid() and context.now(), and a service can count its ids";
+      throw refusal(`${subject} depends on ${use.source}, so no run could be repeated. ${remedy}`, use.place);
+    }
+    return result;
+  });
 }
 
 /**

@@ -141,10 +141,8 @@ export class Walk {
     const names: string[] = [];
     const states = [this.#state];
     const slowness = new Map<string, boolean>();
-    const isSlow = ({ who, kind }: Action) => {
-      if (!slowness.has(who + kind)) slowness.set(who + kind, draws.chance(kind === "requeue" ? 0.7 : 0.3));
-      return slowness.get(who + kind)!;
-    };
+    const isSlow = ({ who, kind }: Action) =>
+      slowness.getOrInsertComputed(who + kind, () => draws.chance(kind === "requeue" ? 0.7 : 0.3));
     for (let requeues = 0; names.length < PATH_STEPS_MAX;) {
       const state = states.at(-1)!;
       const possible = this.#stepper
