@@ -98,16 +98,17 @@ export interface HttpApiTypes extends Omit<ApiServerTypes, "message" | "state"> 
   readonly message: ApiServerTypes["message"] | ProgramTypes["message"];
 }
 
-/**
- * The information that an API server needs to serve the user's programs over HTTP: their process ids and namespace,
- * whether they have a service account, and the user's functions that answer for containers.
- */
+/** The information that an API server needs to serve the user's programs over HTTP. */
 interface Clients {
+  /** The processes that may connect. */
   readonly programs: ReadonlySet<ProcessId>;
+  /** Whether the programs have a service account. Otherwise they are administrators. */
   readonly hasAccount: boolean;
   readonly namespace: string;
   readonly answers: RunAnswers;
+  /** Observes the answers to the programs' requests. */
   readonly onAnswer: (program: ProcessId, response: ApiResponse) => void;
+  readonly rebootsSilently: boolean;
 }
 
 /** The prefix of the names of webhook timeout timers. */
@@ -117,34 +118,20 @@ const NOT_IMPLEMENTED = 501;
 /**
  * Wraps an API server so that it also serves HTTP. Both are one process, so its clients' connections end when it does.
  * It also forwards their connections to containers, because its caches tell which pod is behind an address.
- *
- * @param programs the processes that may connect
- * @param hasAccount whether the programs have a service account. Otherwise they are administrators
- * @param namespace the namespace of the programs
- * @param onAnswer observes the answers to the programs' requests
  */
-export function withHttpApi(
-  server: Machine<ApiServerTypes>,
-  programs: readonly ProcessId[],
-  hasAccount: boolean,
-  answers: RunAnswers,
-  namespace: string,
-  onAnswer: Clients["onAnswer"],
-  rebootsSilently: boolean,
-): Machine<HttpApiTypes> {
-  const isProgram = new Set(programs);
-  const clients = { programs: isProgram, hasAccount, namespace, answers, onAnswer };
+export function withHttpApi(server: Machine<ApiServerTypes>, clients: Clients): Machine<HttpApiTypes> {
+  const { programs, rebootsSilently } = clients;
   return {
     boot(durable, config, reading) {
       const { state, effects } = server.boot(durable, config, reading);
       // After a power failure, tell the programs that their connections to this server are gone.
       const message: Gone = { kind: "gone", ...(rebootsSilently && { acknowledged: "answered" as const }) };
-      const gone = reading.hostBoots === 1 ? [] : programs.map((to) => send(to, message));
+      const gone = reading.hostBoots === 1 ? [] : Array.from(programs, (to) => send(to, message));
       const open = { connections: emptyOrderedMap<Connection>(), webhooks: emptyOrderedMap<WebhookCall>() };
       return { state: { ...state, ...open, serviceChanges: 0 }, effects: [...effects, ...gone] };
     },
     step(state, input) {
-      if (input.kind === "receive" && isProgram.has(input.from)) {
+      if (input.kind === "receive" && programs.has(input.from)) {
         const turn = new HttpTurn(server, clients, state, input);
         turn.receive(input.from, input.message as ProgramTypes["message"]);
         return turn.done();
@@ -243,7 +230,7 @@ class HttpTurn {
     } else {
       // The client no longer wants an answer.
       if (kind === "end") this.#close(id);
-      this.#forget(id);
+      else this.#forget(id);
     }
   }
 
@@ -285,12 +272,8 @@ class HttpTurn {
   }
 
   #continue(id: string, stream: Stream | null): void {
-    if (stream !== null) {
-      this.#keep(id, { ...mapGet(this.state.connections, id)!, stream });
-      return;
-    }
-    this.#close(id);
-    this.#forget(id);
+    if (stream === null) this.#close(id);
+    else this.#keep(id, { ...mapGet(this.state.connections, id)!, stream });
   }
 
   // ---- Admission webhooks that the programs serve
@@ -433,10 +416,8 @@ class HttpTurn {
   #respond(id: string, http: HttpRequest, text: string): void {
     this.#write(id, text);
     this.#keep(id, { ...mapGet(this.state.connections, id)!, waiting: null });
-    if (closesConnection(http)) {
-      this.#close(id);
-      this.#forget(id);
-    } else this.#read(id);
+    if (closesConnection(http)) this.#close(id);
+    else this.#read(id);
   }
 
   #write(id: string, text: string): void {
@@ -447,6 +428,7 @@ class HttpTurn {
   #close(id: string): void {
     const { client } = mapGet(this.state.connections, id)!;
     this.#effects.push(send(client, { kind: "end", connection: id, side: "client" }));
+    this.#forget(id);
   }
 
   #keep(id: string, connection: Connection): void {

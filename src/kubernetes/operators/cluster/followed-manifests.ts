@@ -29,15 +29,12 @@ export class FollowedManifests {
   resolve<S extends WithCluster>(scenario: S): S {
     const { system, usesManifests = true, createdLater = [] } = scenario;
     if (!usesManifests) return scenario;
-    const known = this.#systems.get(system) ?? new Map<string, ClusterSpec>();
-    this.#systems.set(system, known);
-    const key = createdLater.join();
-    if (!known.has(key)) {
+    const resolved = this.#systems.getOrInsert(system, new Map()).getOrInsertComputed(createdLater.join(), () => {
       const replaced = new Set([...createdLater, ...system.objects.map(manifestIdOf)]);
       const initial = this.#objects.filter((object) => !replaced.has(manifestIdOf(object)));
-      known.set(key, { ...system, objects: inInstallOrder([...initial, ...system.objects]) });
-    }
-    return withOwnObjects({ ...scenario, system: known.get(key)! });
+      return { ...system, objects: inInstallOrder([...initial, ...system.objects]) };
+    });
+    return withOwnObjects({ ...scenario, system: resolved });
   }
 
   /** The inverse of {@link resolve}, for a scenario that was generated with all objects of the manifests. */

@@ -71,37 +71,24 @@ export class RequestCounter {
 }
 
 /** Watches the requests of all programs in a run. A loop leaves the run undecided, unless a listener violates a property. */
-class RequestLoops {
-  readonly monitor: SharedMonitor<OperatorTypes>;
-  readonly #counters = new Map<ProcessId, RequestCounter>();
-  readonly #listeners: ((loop: RequestLoop) => void)[] = [];
-
-  constructor({ now, abandon }: MonitorContext<OperatorTypes>) {
-    this.monitor = new SharedMonitor<OperatorTypes>({
-      concerns: { messages: ["data"] },
-      onSend: ({ id, state }, to, message) => {
-        if (!isPacket(message)) return;
-        const { connection = "", text = "" } = message;
-        if (isProgram(state)) {
-          this.#counterOf(id).onSent(connection, text);
-          return;
-        }
-        const loop = this.#counterOf(to).onReceived(connection, text, now());
-        if (loop === null) return;
-        for (const listener of this.#listeners) listener(loop);
-        abandon?.(loop.text);
-      },
-    });
-  }
-
-  onLoop(listener: (loop: RequestLoop) => void): void {
-    this.#listeners.push(listener);
-  }
-
-  #counterOf(program: ProcessId): RequestCounter {
-    if (!this.#counters.has(program)) this.#counters.set(program, new RequestCounter());
-    return this.#counters.get(program)!;
-  }
-}
-
-export const requestLoopsOf = sharedByRun((context: MonitorContext<OperatorTypes>) => new RequestLoops(context));
+export const requestLoopsOf = sharedByRun(({ now, abandon }: MonitorContext<OperatorTypes>) => {
+  const counters = new Map<ProcessId, RequestCounter>();
+  const counterOf = (program: ProcessId) => counters.getOrInsertComputed(program, () => new RequestCounter());
+  const listeners: ((loop: RequestLoop) => void)[] = [];
+  const monitor = new SharedMonitor<OperatorTypes>({
+    concerns: { messages: ["data"] },
+    onSend({ id, state }, to, message) {
+      if (!isPacket(message)) return;
+      const { connection = "", text = "" } = message;
+      if (isProgram(state)) {
+        counterOf(id).onSent(connection, text);
+        return;
+      }
+      const loop = counterOf(to).onReceived(connection, text, now());
+      if (loop === null) return;
+      for (const listener of listeners) listener(loop);
+      abandon?.(loop.text);
+    },
+  });
+  return { monitor, onLoop: (listener: (loop: RequestLoop) => void) => void listeners.push(listener) };
+});

@@ -3,17 +3,19 @@ import type { ClusterTypes } from "../../../../models/cluster/types.ts";
 import type { Machine, MachineTypes, ProcessId } from "../../../../models/kernel/index.ts";
 import { hashData } from "../../../engine/simulator/hash.ts";
 import type { System } from "../../../engine/simulator/system.ts";
+import { CALENDAR_START_MS } from "../../../programs/sandbox/calendar.ts";
 import type { ProgramConfig, ProgramTypes } from "../../../programs/sandbox/node/machine.ts";
 import { connectionRefusal } from "../../../programs/sandbox/node/machine.ts";
 import { tickTcpTimers } from "../../../programs/tcp-timers.ts";
 import { withApiFaults } from "../../cluster/api-faults/machine.ts";
 import { CLUSTER_SECRETS } from "../../cluster/scenario/scenario-secrets.ts";
-import type { ClusterSpec } from "../../cluster/scenario/schema.ts";
+import type { ClusterSpec, ManifestSpec } from "../../cluster/scenario/schema.ts";
 import { apiServerWith } from "../../cluster/system/api-server-machine.ts";
 import { clusterWithGuests } from "../../cluster/system/guests.ts";
+import { topologyOf } from "../../cluster/system/process-ids.ts";
 import { changesServices, withHttpApi } from "./api-server.ts";
-import { type ContainerState, containerMachine, digestContainer, programIn } from "./container.ts";
-import { RULES } from "./installation/index.ts";
+import { type ContainerState, containerMachine, digestContainer, inClusterConfig, programIn } from "./container.ts";
+import { type Installation, RULES } from "./installation/index.ts";
 import type { PodAnswers } from "./pods/answers.ts";
 import { answersFor } from "./pods/unanswered.ts";
 import { SecretCollector } from "./secret-collector.ts";
@@ -62,39 +64,48 @@ const SERVER = apiServerWith(RULES);
 /** Wraps an API server to change its behaviour. The wrapper sees a program's requests as messages from that program. */
 export type ServerWrapper = (server: Machine<ApiServerTypes>) => Machine<ApiServerTypes>;
 
-interface Surroundings extends PodAnswers {
-  /** The namespace of the programs. */
-  readonly namespace?: string;
-  readonly wrap?: ServerWrapper;
-}
-
 /**
- * Creates the system of a cluster whose API servers also serve HTTP, and of programs that run on their own hosts.
+ * Creates the system for a scenario: a cluster whose API servers also serve HTTP, and the programs on their own hosts,
+ * installed as their manifests specify.
  *
- * @param hasAccount whether the programs have a service account
+ * @param own the programs' configs from the simulation's options, which take precedence over the manifests
  */
 export function operatorSystem(
-  spec: ClusterSpec,
-  programs: readonly ProgramConfig[],
-  hasAccount: boolean,
-  { namespace = "default", wrap = (server) => server, ...answers }: Surroundings,
+  { system, calendarStartMs = CALENDAR_START_MS }: { readonly system: ClusterSpec; readonly calendarStartMs?: number },
+  own: readonly ProgramConfig[],
+  { account, podOf, settingsOf, imageFiles, webhookHosts }: Installation,
+  answers: PodAnswers,
+  wrap: ServerWrapper = (server) => server,
 ): System<OperatorTypes> {
+  const { apiServers } = topologyOf(system);
+  const programs = [...own, ...webhookHosts.map((id) => ({ ...own[0]!, id }))].map((given) => {
+    const settings = settingsOf?.(given.id);
+    const config = {
+      ...(settings && { args: settings.args }),
+      files: { ...imageFiles, ...settings?.files },
+      ...given,
+      env: { ...settings?.env, ...given.env },
+      ...((settings !== undefined || answers.ports !== undefined) && { gateway: apiServers }),
+      calendarStartMs,
+    };
+    return inClusterConfig(config, apiServers, account, settings?.authority);
+  });
   const ids = programs.map(({ id }) => id);
   const isOfProgram = new Set<ProcessId>(ids);
   const machine = containerMachine as unknown as Machine<OperatorTypes>;
   const guests = programs.map((config) => ({ id: config.id, host: config.id, machine, config }));
   const server = wrap(withApiFaults(SERVER, (client) => isOfProgram.has(client)));
-  const served = withHttpApi(
-    server,
-    ids,
-    hasAccount,
-    answersFor(programs, answers),
-    namespace,
-    (id, response) => reportIfUnsupported(programs[ids.indexOf(id)]!, response),
-    programs.some(({ variations }) => variations?.silentReboots),
-  );
+  const served = withHttpApi(server, {
+    programs: isOfProgram,
+    hasAccount: account !== null,
+    namespace: account?.namespace ?? "default",
+    answers: answersFor(programs, answers),
+    onAnswer: (id, response) => reportIfUnsupported(programs[ids.indexOf(id)]!, response),
+    rebootsSilently: programs.some(({ variations }) => variations?.silentReboots),
+  });
   const api = { machine: served, webhooks: WEBHOOK_PROCESS };
-  const cluster = clusterWithGuests<OperatorTypes>(hasAccount ? withAccountSettings(spec) : spec, api, guests);
+  const spec = podOf === null ? system : withPods(system, ids.map(podOf) as unknown as ManifestSpec[]);
+  const cluster = clusterWithGuests<OperatorTypes>(account === null ? spec : withAccountSettings(spec), api, guests);
   const fields = [...cluster.fields!, PROGRAM_FIELD, SERVICES_FIELD];
   const programBit = 1 << fields.indexOf(PROGRAM_FIELD);
   const servicesBit = 1 << fields.indexOf(SERVICES_FIELD);
@@ -120,4 +131,15 @@ export function operatorSystem(
       return cluster.changed!(before, after) | ofServices;
     },
   };
+}
+
+/**
+ * Adds the operator's pods to the cluster's initial objects, before its webhook configurations. Webhooks are registered
+ * last, because they cannot answer until the operator has started.
+ */
+function withPods(system: ClusterSpec, pods: readonly ManifestSpec[]): ClusterSpec {
+  if (pods.length === 0) return system;
+  const isWebhook = ({ kind }: ManifestSpec) => String(kind).endsWith("WebhookConfiguration");
+  const first = system.objects.findIndex(isWebhook);
+  return { ...system, objects: system.objects.toSpliced(first < 0 ? system.objects.length : first, 0, ...pods) };
 }

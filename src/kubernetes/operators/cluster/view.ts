@@ -1,6 +1,7 @@
+import { memoized } from "../../../../models/kernel/index.ts";
 import type * as kinds from "../../../../models/machinery/kinds/index.ts";
 import type { KubeObject } from "../../../../models/machinery/kinds/index.ts";
-import { keyFor } from "../../../../models/machinery/meta.ts";
+import { keyFor, withMeta } from "../../../../models/machinery/meta.ts";
 import { resourceNamed } from "../../../../models/machinery/resources.ts";
 import type { Change, ClusterLedger, Stored } from "../../../../properties/cluster/ledger.ts";
 import type { RunningProcess } from "../../../api/properties.ts";
@@ -35,17 +36,8 @@ interface Store {
   all(resource: string): ReadonlyMap<string, Version>;
 }
 
-const objects = new WeakMap<Version, KubeObject>();
-
 /** Returns a stored object with its `resourceVersion`, which is not part of the stored value. */
-function objectOf(stored: Version): KubeObject {
-  const known = objects.get(stored);
-  if (known !== undefined) return known;
-  const { object, revision } = stored;
-  const made = { ...object, metadata: { ...object.metadata, resourceVersion: String(revision) } };
-  objects.set(stored, made);
-  return made;
-}
+const objectOf = memoized(({ object, revision }: Version) => withMeta(object, { resourceVersion: String(revision) }));
 
 export function clusterViewOf(
   store: Store,

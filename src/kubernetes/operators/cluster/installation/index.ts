@@ -325,8 +325,7 @@ function isDefined(object: KubeObject, objects: readonly KubeObject[]): boolean 
  * one.
  */
 function withoutDuplicates(objects: readonly KubeObject[]): readonly KubeObject[] {
-  const identities = objects.map(identityOf);
-  return objects.filter((_, i) => identities.indexOf(identities[i]!) === i);
+  return Array.from(Map.groupBy(objects, identityOf).values(), ([first]) => first!);
 }
 
 /** Leaves out each object that a later file replaces. An object in the code is never replaced, but replaces the others. */

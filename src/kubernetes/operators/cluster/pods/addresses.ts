@@ -1,6 +1,7 @@
 /** Resolves addresses inside the cluster to the pods that a connection would reach. */
 import type { Pod, Service } from "../../../../../models/machinery/kinds/index.ts";
 import { isDeleting } from "../../../../../models/machinery/meta.ts";
+import { isPodReady } from "../../../../../models/machinery/pods.ts";
 import { matchesLabels, selectorOfLabels } from "../../../../../models/machinery/selectors.ts";
 import type { Line } from "./answers.ts";
 
@@ -61,9 +62,7 @@ function endpointsNamed(objects: Objects, name: string, port: number, from: stri
 }
 
 function readyEndpoints(objects: Objects, service: Service, port: number): readonly Endpoint[] {
-  const isReady = (pod: Pod) =>
-    !isDeleting(pod) && pod.status?.conditions?.some(({ type, status }) => type === "Ready" && status === "True");
   return selectedEndpoints(objects, service, port).filter(
-    ({ pod }) => service.spec.publishNotReadyAddresses || isReady(pod),
+    ({ pod }) => service.spec.publishNotReadyAddresses || (!isDeleting(pod) && isPodReady(pod)),
   );
 }

@@ -1,6 +1,7 @@
 /** Containers run no code, so the user says what they log, and what they answer to `exec` and on their ports. */
+import type { ObjectReader } from "../../../../../models/apiserver/authorization/authorizer.ts";
 import type { ProcessId } from "../../../../../models/kernel/index.ts";
-import type { KubeObject, Pod } from "../../../../../models/machinery/kinds/index.ts";
+import type { Pod } from "../../../../../models/machinery/kinds/index.ts";
 import type { CallInterceptor } from "./calls.ts";
 import type { ServiceState } from "./service-state.ts";
 
@@ -122,10 +123,7 @@ export interface Line {
   readonly answers: RunAnswers;
   /** The program that has opened the connection. */
   readonly program: ProcessId;
-  readonly objects: {
-    get(resource: string, namespace: string, name: string): KubeObject | null;
-    list(resource: string, namespace: string): readonly KubeObject[];
-  };
+  readonly objects: ObjectReader;
   /** Sends bytes to the client, as a string with one character per byte. */
   write(bytes: string): void;
 }
