@@ -5,7 +5,7 @@
 import { pluralize } from "../../../engine/narration/numbers.ts";
 import { joinNames, truncate } from "../../../engine/narration/text.ts";
 import { STATE_ID } from "../cluster/pods/service-state.ts";
-import { type Content, keyOfId, MASKED_TIME, OLD_GENERATION, resourceOfId, SIZE } from "./objects.ts";
+import { type Content, childOf, INDEX, keyOfId, MASKED_TIME, OLD_GENERATION, resourceOfId, SIZE } from "./objects.ts";
 
 /** The final objects of a run and how often they were created and deleted, by object id. */
 export interface Outcome {
@@ -42,8 +42,6 @@ const VALUE_LENGTH_MAX = 120;
 /** Matches a JSON string that cannot be mistaken for another kind of value when shown without quotes. */
 const WORD = /^"(?!(true|false|null|unset)")[A-Za-z]{1,40}"$/;
 const CONDITIONS = "status.conditions";
-/** Matches the key of a list item that has no name. */
-const INDEX = /^\[\d+\]$/;
 
 /**
  * Describes how the final objects differ from those of all fault-free reference runs, or returns null if they do not.
@@ -223,8 +221,6 @@ function differences(
           );
     return insteadOf(wanted);
   }
-  const childrenOf = (fields: readonly Field[], key: string) =>
-    fields.map((one) => (typeof one === "object" ? one.get(key) : undefined));
   const isFilled = (field: Field) => typeof field === "object" && field.size > 0;
   const filled = hasEntries && isFilled(found) ? atRest.filter(isFilled) : [];
   // A single run does not show which fields are random.
@@ -237,8 +233,8 @@ function differences(
   const differencesAt = (key: string, child: Field) =>
     differences(
       child,
-      childrenOf(alike, key),
-      childrenOf(later, key),
+      alike.map((one) => childOf(one, key)),
+      later.map((one) => childOf(one, key)),
       path === "" || key.startsWith("[") ? path + key : `${path}.${key}`,
       options,
     );

@@ -5,12 +5,11 @@
 import type { Micros } from "../../../../models/kernel/index.ts";
 import type { Outcome } from "./comparison.ts";
 import { INJECTED_ERRORS } from "./faults.ts";
-import { type Content, isCustom, isSameContent, MASKED_TIME, resourceOfId } from "./objects.ts";
+import { type Content, childOf, INDEX, isCustom, isSameContent, MASKED_TIME, resourceOfId } from "./objects.ts";
 
 /** The parts of the API server's messages that faults cause. They have no quotes, which clients would escape. */
 const FAULT_ERRORS = [...Object.values(INJECTED_ERRORS), "the object has been modified"];
 const JSON_STRING = /"(?:[^"\\]|\\.)*"/g;
-const INDEX = /^\[\d+\]$/;
 
 /** The errors of faults that the operator has received in a run. */
 export class FaultErrors {
@@ -18,8 +17,7 @@ export class FaultErrors {
 
   /** Takes any data that an API server sends to the operator. */
   onData(text: string, nowUs: Micros): void {
-    if (!/^HTTP\/1\.1 (409|5)/.test(text)) return;
-    this.onError(text, nowUs);
+    if (/^HTTP\/1\.1 (409|5)/.test(text)) this.onError(text, nowUs);
   }
 
   /** Takes the text of an error that the operator gets. */
@@ -90,5 +88,5 @@ function quotes(content: Content, errors: readonly string[]): boolean {
 }
 
 function childrenOf(contents: readonly Content[], key: string): readonly Content[] {
-  return contents.flatMap((content) => (typeof content === "object" ? (content.get(key) ?? []) : []));
+  return contents.flatMap((content) => childOf(content, key) ?? []);
 }

@@ -3,7 +3,7 @@
  * The fault-free runs then merely end before that object's time is up.
  */
 import type { Outcome } from "./comparison.ts";
-import type { Content } from "./objects.ts";
+import { type Content, childOf } from "./objects.ts";
 
 /**
  * Returns the outcome as if the finished Jobs and pods that a reference run still has had not been deleted yet. That
@@ -38,6 +38,5 @@ export function withEarlyDeletionsUndone(
 }
 
 function hasTimeToLive(content: Content): boolean {
-  const spec = typeof content === "object" ? content.get("spec") : undefined;
-  return typeof spec === "object" && spec.has("ttlSecondsAfterFinished");
+  return childOf(childOf(content, "spec"), "ttlSecondsAfterFinished") !== undefined;
 }

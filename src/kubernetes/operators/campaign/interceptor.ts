@@ -5,7 +5,7 @@
 
 import type { ApiServerState, ApiServerTypes } from "../../../../models/apiserver/types.ts";
 import type { ClockReading, Effect, Input, Machine, Micros, ProcessId } from "../../../../models/kernel/index.ts";
-import type { ApiResponse, ApiWatchRequest, ResourceName, WatchEvent } from "../../../../models/machinery/api.ts";
+import type { ApiResponse, ResourceName, WatchEvent } from "../../../../models/machinery/api.ts";
 import { patchRequest } from "../../../../models/machinery/client/requests.ts";
 import { annotationOf, splitKey } from "../../../../models/machinery/meta.ts";
 import { internalError, isSuccess, objectOf, statusResponse, timeout } from "../../../../models/machinery/status.ts";
@@ -13,29 +13,17 @@ import { isInitialState, type Message, type Send, Turn } from "../../cluster/api
 import type { CallError, ServiceCall } from "../cluster/pods/calls.ts";
 import { describeWrite, INJECTED_ERRORS, selects, type Write, type WriteFault } from "./faults.ts";
 import { TOUCH_ANNOTATION } from "./objects.ts";
-import { type Call, leaseSecondsIn, writeOf, writeOfCall } from "./requests.ts";
-
-/** Identifies a stored object by its resource and key. */
-export interface Place {
-  readonly resource: ResourceName;
-  readonly key: string;
-}
+import type { Recorder } from "./recorder.ts";
+import { type Call, leaseSecondsIn, type Place, writeOf, writeOfCall } from "./requests.ts";
 
 /**
  * The callbacks through which the interceptor of an operator's API requests reports those requests to the run, and
  * injects faults. They are called in the middle of a step of an API server.
  */
 export interface Surroundings {
-  /** Called for every request of the operator, with the request if it begins a watch. */
-  onRequest(watch: ApiWatchRequest | null): void;
+  readonly recorder: Pick<Recorder, "onRequest" | "onCall" | "onLease" | "ownerOf">;
   /** Called for each write. The returned function is called with the response. */
   onWrite(write: Write, call: Call, program: ProcessId): (response: ApiResponse) => void;
-  /** Called for each call to another service. The returned function is called once the service has handled it. */
-  onCall(write: Write, call: ServiceCall): () => void;
-  /** Called when a replica has acquired or renewed its leader election lock. */
-  onLease(seconds: number): void;
-  /** Returns the controller owner of the object that a write targets, or null if there is none. */
-  ownerOf(call: Call): Place | null;
   /** Counts a fault as injected, and performs its effects outside the API server. */
   inject(fault: WriteFault, write: Write, program: ProcessId): void;
   /** Returns the duration of a fault that begins now, or null if the fault phase has ended. */
@@ -118,7 +106,7 @@ export class Interceptor {
   interceptCall(call: ServiceCall, program: ProcessId, perform: () => void): CallError | null {
     const around = this.#surroundings!;
     const write = writeOfCall(call);
-    const onHandled = around.onCall(write, call);
+    const onHandled = around.recorder.onCall(write, call);
     if (this.#isStillFailing(write)) return FAILED_CALL;
     const fault = this.#faultAt(write);
     if (fault?.kind === "failedWrite") {
@@ -163,7 +151,7 @@ export class Interceptor {
     const { from, message } = input;
     if (message.kind === "apiWatchStop") watches.delete(message.watchId);
     if (message.kind === "apiWatch") watches.set(message.watchId, message.request);
-    this.#surroundings!.onRequest(message.kind === "apiWatch" ? message.request : null);
+    this.#surroundings!.recorder.onRequest(message.kind === "apiWatch" ? message.request : null);
     if (message.kind === "apiCall") this.#call(from, message, turn);
     else turn.step(input);
   }
@@ -172,7 +160,7 @@ export class Interceptor {
     const seconds = leaseSecondsIn(call.request);
     if (seconds !== null)
       turn.memory.waiting.set(call.id, (response) => {
-        if (isSuccess(response)) this.#surroundings!.onLease(seconds);
+        if (isSuccess(response)) this.#surroundings!.recorder.onLease(seconds);
         return response;
       });
     const write = seconds === null ? writeOf(call.request) : null;
@@ -242,8 +230,8 @@ export class Interceptor {
       case "laggingCache": {
         inject();
         const us = around.lastsUs(fault)!;
-        const owner = around.ownerOf(call);
-        turn.memory.held.set(resource, turn.memory.held.get(resource) ?? []);
+        const owner = around.recorder.ownerOf(call);
+        turn.memory.held.getOrInsert(resource, []);
         turn.setTimer(LAG_TIMER + resource, us);
         pass(turn, (response, later) => {
           // Touch the owner, so that the operator reconciles while its cache is still stale.

@@ -35,6 +35,13 @@ export const SIZE = "(size)";
 /** The compared fields of an object, as a tree whose leaves are JSON strings. Empty subtrees are omitted. */
 export type Content = string | ReadonlyMap<string, Content>;
 
+/** Matches the key of a list item that has no name. */
+export const INDEX = /^\[\d+\]$/;
+
+export function childOf(content: Content | undefined, key: string): Content | undefined {
+  return typeof content === "object" ? content.get(key) : undefined;
+}
+
 /** The resources that the cluster maintains for its own bookkeeping. Their history depends on timing. */
 const BOOKKEEPING = new Set(
   "controllerrevisions csinodes endpoints endpointslices ipaddresses leases persistentvolumes volumeattachments".split(

@@ -114,7 +114,8 @@ export const BUILT_IN = {
         // In a run with faults, skip denials that also occur without faults. The fault-free run reports them, and here
         // they would end the run before its fault.
         onSend() {
-          for (const denial of recorder.forbidden) if (!isFaulty || !always.has(denial)) violate(describe(denial));
+          for (const denial of recorder.denials.forbidden)
+            if (!isFaulty || !always.has(denial)) violate(describe(denial));
         },
         remarks: () => [
           ...(isFaulty ? [...always].map((denial) => remark("operator/forbidden", describe(denial))) : []),

@@ -3,7 +3,7 @@
  * depends on the history.
  */
 import { differenceInObjects, type Outcome } from "./comparison.ts";
-import { type Content, isCustom, resourceOfId } from "./objects.ts";
+import { type Content, childOf, isCustom, resourceOfId } from "./objects.ts";
 
 /** A pair of spec fields that give a minimum and a maximum, such as `bufferMin` and `bufferMax`. */
 interface Range {
@@ -114,10 +114,6 @@ function rangesIn(content: Content | undefined, path: string): readonly Range[] 
 
 function isIn({ min, max }: Range, count: number): boolean {
   return min <= count && count <= max;
-}
-
-function childOf(content: Content | undefined, key: string): Content | undefined {
-  return typeof content === "object" ? content.get(key) : undefined;
 }
 
 /**

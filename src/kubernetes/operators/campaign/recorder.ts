@@ -7,6 +7,7 @@ import type { Micros, RequestId } from "../../../../models/kernel/index.ts";
 import { FIRST_OBJECTS } from "../../../../models/kubectl/step.ts";
 import type { KubectlResponse } from "../../../../models/kubectl/types.ts";
 import type { ApiResponse, ApiWatchRequest, ResourceName } from "../../../../models/machinery/api.ts";
+import { isConditionTrue } from "../../../../models/machinery/conditions.ts";
 import type { Job, KubeObject, Node, Pod } from "../../../../models/machinery/kinds/index.ts";
 import { controllerOf, isDeleting, keyFor, keyOf, revisionOf } from "../../../../models/machinery/meta.ts";
 import { isPodTerminal } from "../../../../models/machinery/pods.ts";
@@ -28,7 +29,6 @@ import { FaultErrors } from "./error-records.ts";
 import { errorsIn, panicIn } from "./errors.ts";
 import { describeWrite, type Write } from "./faults.ts";
 import type { IgnoreRules } from "./ignore.ts";
-import type { Place } from "./interceptor.ts";
 import {
   type Content,
   contentOf,
@@ -43,7 +43,7 @@ import {
 } from "./objects.ts";
 import { Refusals } from "./refusals.ts";
 import { RepeatedErrors } from "./repeated-errors.ts";
-import type { Call } from "./requests.ts";
+import type { Call, Place } from "./requests.ts";
 import { probeDelayUs } from "./rest.ts";
 import { contentOfState, STATE } from "./service-content.ts";
 
@@ -140,6 +140,8 @@ export class Recorder {
   readonly denials: Denials;
   readonly refusals = new Refusals();
   hasNodeFailed = false;
+  /** The id under which the most objects have been created, with their number. */
+  mostCreated: readonly [id: string, count: number] = ["", 0];
   /** The outcome at the moment of the restart at rest, or null if there has been none. */
   beforeRestart: Snapshot | null = null;
   /** The Jobs and pods that have run to their end, by id. Those of built-in controllers are left out. */
@@ -166,7 +168,6 @@ export class Recorder {
   readonly #services: ServiceState;
   /** The last snapshot of the services' state, with its compared fields. */
   #state: { readonly snapshot: object; readonly content: Content };
-  #mostCreated: readonly [string, number] = ["", 0];
   #outcome: Outcome | null = null;
   #endedUs: Micros = 0;
   #leadingUs: Micros = 0;
@@ -212,10 +213,6 @@ export class Recorder {
     this.observer = this.ledger.with(own as unknown as Observer<ClusterTypes>) as unknown as Observer<OperatorTypes>;
   }
 
-  get forbidden(): ReadonlySet<string> {
-    return this.denials.forbidden;
-  }
-
   /** Whether a replica has become the active leader since the last one ended or was paused. */
   get isLeading(): boolean {
     return this.#leadingUs > this.#endedUs + IN_FLIGHT_US;
@@ -228,8 +225,7 @@ export class Recorder {
     for (const resource of this.ledger.resources())
       for (const { object } of this.ledger.all(resource).values()) {
         if (!isCompared(resource, object, this.#ignored(resource, object.metadata.name))) continue;
-        const id = idOf(resource, object);
-        objects.set(id, [...(objects.get(id) ?? []), this.#contentOf(resource, object)!]);
+        objects.getOrInsert(idOf(resource, object), []).push(this.#contentOf(resource, object));
       }
     const created = new Map(this.#created);
     const deleted = new Map(this.#deleted);
@@ -277,11 +273,6 @@ export class Recorder {
       .map(({ id }) => ({ key: keyOfId(id), isAmbiguous: isAmbiguous(id) }));
   }
 
-  /** The id under which the most objects have been created, with their number. */
-  get mostCreated(): readonly [id: string, count: number] {
-    return this.#mostCreated;
-  }
-
   onPoll(): void {
     const { outcome } = this;
     if (this.beforeRestart === null && this.history.at(-1)?.outcome !== outcome)
@@ -307,6 +298,7 @@ export class Recorder {
     this.#endedUs = this.#world.now;
   }
 
+  /** Takes every request of the operator, with the request if it begins a watch. */
   onRequest(watch: ApiWatchRequest | null): void {
     const { now } = this.#world;
     if (this.leaseSeconds === null) this.#leadingUs = now;
@@ -319,6 +311,7 @@ export class Recorder {
     this.activeUs = now;
   }
 
+  /** Records that a replica has acquired or renewed its leader election lock. */
   onLease(seconds: number): void {
     if (this.leaseSeconds === null) this.activeUs = this.#world.now;
     // Keep the longest duration, because a leader shortens its lease when it shuts down.
@@ -357,6 +350,7 @@ export class Recorder {
     };
   }
 
+  /** The returned function must be called once the service has handled the call. */
   onCall(write: Write, { isSafe, isOfPod }: ServiceCall): () => void {
     const nth = this.#count(write);
     return () => {
@@ -367,6 +361,7 @@ export class Recorder {
     };
   }
 
+  /** Returns the controller owner of the object that a write targets, or null if there is none. */
   ownerOf({ request }: Call): Place | null {
     const stored =
       "name" in request ? this.ledger.get(request.resource, keyFor(request.namespace, request.name)) : undefined;
@@ -424,7 +419,7 @@ export class Recorder {
     if (isDerived(resource, object) || this.#strays.has(object.metadata.uid)) return;
     const counts = before === null ? this.#created : this.#deleted;
     counts.set(id, (counts.get(id) ?? 0) + 1);
-    if (before === null && counts.get(id)! > this.#mostCreated[1]) this.#mostCreated = [id, counts.get(id)!];
+    if (before === null && counts.get(id)! > this.mostCreated[1]) this.mostCreated = [id, counts.get(id)!];
   }
 
   #onDeletion(resource: ResourceName, object: KubeObject): void {
@@ -456,7 +451,8 @@ export class Recorder {
   }
 
   #isVisible({ resource, before, after }: Change): boolean {
-    if (this.#isLeftOut(resource, (after ?? before)!)) return false;
+    const object = (after ?? before)!;
+    if (isBookkeeping(resource, object) || this.#ignored(resource, object.metadata.name)("")) return false;
     return (
       before === null ||
       after === null ||
@@ -464,15 +460,9 @@ export class Recorder {
     );
   }
 
-  #isLeftOut(resource: ResourceName, object: KubeObject): boolean {
-    return isBookkeeping(resource, object) || this.#ignored(resource, object.metadata.name)("");
-  }
-
   #contentOf(resource: ResourceName, object: KubeObject): Content {
-    const content =
-      this.#contents.get(object) ?? contentOf(resource, object, this.#ignored(resource, object.metadata.name));
-    this.#contents.set(object, content);
-    return content;
+    const ignores = () => this.#ignored(resource, object.metadata.name);
+    return this.#contents.getOrInsertComputed(object, () => contentOf(resource, object, ignores()));
   }
 
   #onOutput({ id, state }: ProcessView<OperatorTypes>): void {
@@ -522,7 +512,5 @@ function hasFinished(resource: ResourceName, object: KubeObject): boolean {
 }
 
 function isReady(nodeOrPod: KubeObject): boolean {
-  return (
-    (nodeOrPod as Node).status?.conditions?.some(({ type, status }) => type === "Ready" && status === "True") === true
-  );
+  return isConditionTrue((nodeOrPod as Node).status?.conditions, "Ready");
 }

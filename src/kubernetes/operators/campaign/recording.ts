@@ -115,11 +115,8 @@ export function recordingSuite(
           ? null
           : Math.min(healUs - world.now, "durationMs" in fault ? Math.round((fault.durationMs ?? 0) * 1000) : 0);
       interceptor.connect({
-        onRequest: (watch) => recorder.onRequest(watch),
+        recorder,
         onWrite: (write, call, program) => recorder.onWrite(write, call, keyOfStack(senders.of(program, write))),
-        onCall: (write, call) => recorder.onCall(write, call),
-        onLease: (seconds) => recorder.onLease(seconds),
-        ownerOf: (call) => recorder.ownerOf(call),
         lastsUs,
         now: () => world.now,
         inject(fault, write, program) {

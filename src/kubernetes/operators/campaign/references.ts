@@ -3,6 +3,7 @@
  * user commands, so a scenario can be replayed and shrunk on its own, regardless of earlier runs.
  */
 import { LruMap } from "toad-cache";
+import { memoized } from "../../../../models/kernel/index.ts";
 import type { KubectlResponse } from "../../../../models/kubectl/types.ts";
 import type { ResourceName } from "../../../../models/machinery/api.ts";
 import type { KubeObject } from "../../../../models/machinery/kinds/index.ts";
@@ -99,6 +100,8 @@ export const CALM = {
   clock: decode(ClockProfileSchema, {}, "a clock"),
 } as const;
 
+const digestOf = memoized((system: Scenario["system"]) => hashTexts([JSON.stringify(system)]));
+
 export class References {
   /** The reference runs of all worker threads, during a campaign that has several. */
   shared: Parameters<NonNullable<AnySuite["useSharedCache"]>>[0] = null;
@@ -106,7 +109,6 @@ export class References {
   readonly #ignored: IgnoreRules;
   readonly #settleMs: number;
   readonly #cache = new LruMap<Reference>(CACHED_MAX);
-  readonly #digests = new WeakMap<object, string>();
 
   constructor(parts: ClusterParts, ignored: IgnoreRules, settleMs: number) {
     this.#parts = parts;
@@ -116,11 +118,11 @@ export class References {
 
   /** Returns the main reference run, from whose writes the fault points are derived. */
   main(scenario: Scenario): Reference {
-    return this.#of(scenario, scenario.workload.filter(isStep), 0);
+    return this.#of(scenario, 0);
   }
 
   first(scenario: Scenario): readonly Reference[] {
-    return this.#variants(scenario, FIRST_VARIANTS);
+    return Array.from({ length: FIRST_VARIANTS }, (_, variant) => this.#of(scenario, variant));
   }
 
   /**
@@ -128,17 +130,12 @@ export class References {
    * only one instance of a Go program per host.
    */
   all(scenario: Scenario): readonly Reference[] {
-    return this.#variants(scenario, ALL_VARIANTS);
+    return Array.from({ length: ALL_VARIANTS }, (_, variant) => this.#of(scenario, variant));
   }
 
   /** Returns the main reference run, continued at least until a time. It shows the operator's scheduled work. */
   until(scenario: Scenario, untilUs: number): Reference {
-    return this.#of(
-      scenario,
-      scenario.workload.filter(isStep),
-      0,
-      Math.ceil(untilUs / LENGTH_STEP_US) * LENGTH_STEP_US,
-    );
+    return this.#of(scenario, 0, Math.ceil(untilUs / LENGTH_STEP_US) * LENGTH_STEP_US);
   }
 
   /**
@@ -148,7 +145,7 @@ export class References {
   withoutMissedSteps(scenario: Scenario): readonly Reference[] {
     const main = this.main(scenario);
     return seenVariantsOf(scenario)
-      .map((steps) => this.#of(scenario, steps, 0))
+      .map((workload) => this.main({ ...scenario, workload }))
       .filter((other) => other.failure === null && hasSameSpecs(other.outcome, main.outcome, scenario));
   }
 
@@ -185,7 +182,7 @@ export class References {
         durationMs: Math.ceil((finishedUs - createdUs) / 1_000_000) * 1000 + 1000,
       }),
     );
-    const slow = this.#of(scenario, steps, 0, 0, delays);
+    const slow = this.#of(scenario, 0, 0, delays);
     const othersOf = ({ outcome }: Reference): Outcome => ({
       ...outcome,
       objects: new Map([...outcome.objects].filter(([id]) => !finished.has(id))),
@@ -194,22 +191,11 @@ export class References {
     return slow.failure === null && isAlike ? [slow] : [];
   }
 
-  #variants(scenario: Scenario, count: number): readonly Reference[] {
+  #of(scenario: Scenario, variant: number, untilUs = 0, delays: readonly SlowAnswer[] = []): Reference {
     const steps = scenario.workload.filter(isStep);
-    return Array.from({ length: count }, (_, variant) => this.#of(scenario, steps, variant));
-  }
-
-  #of(
-    scenario: Scenario,
-    steps: readonly Step[],
-    variant: number,
-    untilUs = 0,
-    delays: readonly SlowAnswer[] = [],
-  ): Reference {
     const { system, calendarStartMs, usesManifests, createdLater, kernel } = scenario;
-    if (!this.#digests.has(system)) this.#digests.set(system, hashTexts([JSON.stringify(system)]));
     const key = hashTexts([
-      this.#digests.get(system)!,
+      digestOf(system),
       JSON.stringify([
         steps,
         calendarStartMs,
@@ -333,11 +319,11 @@ export class References {
       failure: gap ?? (isCutShort ? SLOW_PODS : explained(failureIn(recorder, virtualUs))),
       idleness: explained(idlenessIn(recorder, steps, answers)),
       loop,
-      hasDefect: isLooping || recorder.panic !== null || recorder.forbidden.size > 0 || repeatsRequest,
+      hasDefect: isLooping || recorder.panic !== null || recorder.denials.forbidden.size > 0 || repeatsRequest,
       hasUnsupportedCall: processes.some(
         ({ config }) => isProgramConfig(config) && firstUnsupportedCallOrStall(config)?.kind === "gap",
       ),
-      forbidden: recorder.forbidden,
+      forbidden: recorder.denials.forbidden,
       repeatedErrors: new Set(recorder.repeatedErrors.lasting(LASTING_US / 2).map(({ cause }) => cause)),
       leaseSeconds: recorder.leaseSeconds,
       lacksNodes: recorder.lacksNodes,

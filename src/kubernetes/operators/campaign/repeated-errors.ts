@@ -42,9 +42,7 @@ export class RepeatedErrors {
     const [message, write = null] = [...this.#refusals].find(([one]) => plain.includes(one)) ?? [];
     const cause = normalizeMessage(message ?? text);
     // The message of a refusal names its object, which keeps the single errors of different objects apart.
-    const key = message ?? cause;
-    const error = this.#errors.get(key) ?? { cause, text, write, timesUs: [] };
-    this.#errors.set(key, error);
+    const error = this.#errors.getOrInsert(message ?? cause, { cause, text, write, timesUs: [] });
     // An operator may log one error in several places.
     if (error.timesUs.at(-1) !== atUs) error.timesUs.push(atUs);
   }

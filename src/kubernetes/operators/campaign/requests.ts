@@ -1,6 +1,6 @@
 /** Classifies an operator's requests: leader election, writes, and calls to other services. */
 
-import type { ApiMessage, ApiRequest } from "../../../../models/machinery/api.ts";
+import type { ApiMessage, ApiRequest, ResourceName } from "../../../../models/machinery/api.ts";
 import { keyFor, valueAt } from "../../../../models/machinery/meta.ts";
 import { LEADER_ANNOTATION } from "../../../../models/machinery/well-known.ts";
 import { printable } from "../../../engine/narration/text.ts";
@@ -9,6 +9,12 @@ import type { Write } from "./faults.ts";
 import { isEvents, masked, nameOf } from "./objects.ts";
 
 export type Call = Extract<ApiMessage, { readonly kind: "apiCall" }>;
+
+/** Identifies a stored object by its resource and key. */
+export interface Place {
+  readonly resource: ResourceName;
+  readonly key: string;
+}
 
 /** The default lease duration of client-go. */
 const LEASE_SECONDS = 15;

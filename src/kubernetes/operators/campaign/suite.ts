@@ -102,16 +102,14 @@ function operatorSuite(name: string, simulation: ClusterSimulation, parts: Clust
   const lacksResources = !ownWorkloads?.listed.length && installation.objects?.some(isDefinition) === true;
   const failureOf = ({ failure }: Reference) =>
     (names.includes("reconciles") ? failure : null) ?? (lacksResources ? NO_RESOURCES : null);
-  const runs = new WeakMap<object, CheckedRun>();
-  const repairs = new WeakMap<object, LateRepair>();
+  const runs = new WeakMap<object, CheckedRun & { readonly repair: LateRepair }>();
   const recording = recordingSuite(parts, ignored, (recorder, scenario, world) => {
     const first = references.first(scenario);
     const obstacle = failureOf(first[0]!) ?? first[0]!.loop ?? first[0]!.idleness;
     const { objects } = parts.followed.resolve(scenario).system;
     const madeUpUs = resources === undefined ? 1000 * madeUpFromMs(scenario, ownWorkloads?.samples ?? []) : Infinity;
-    runs.set(world.processes, { scenario, objects, recorder, references, first, obstacle, madeUpUs });
     const repair = new LateRepair(world, recorder, scenario, simulation.settleMs !== undefined);
-    repairs.set(world, repair);
+    runs.set(world.processes, { scenario, objects, recorder, references, first, obstacle, madeUpUs, repair });
     return {
       isBusy: () => obstacle === null && !recorder.isLeading,
       continuesAtRest(isWaiting) {
@@ -216,8 +214,10 @@ function operatorSuite(name: string, simulation: ClusterSimulation, parts: Clust
         skip.map((id) => `the property ${id}`),
       ),
     },
-    extendWait: (world) =>
-      repairs.get(world)!.isPossible() ? { kind: "wait", ms: 0 } : { kind: "violated", hint: LATER_REPAIR_HINT },
+    extendWait: ({ processes }) =>
+      runs.get(processes)!.repair.isPossible()
+        ? { kind: "wait", ms: 0 }
+        : { kind: "violated", hint: LATER_REPAIR_HINT },
     planFaults: planOf,
     useSharedCache(cache) {
       references.shared = cache;
