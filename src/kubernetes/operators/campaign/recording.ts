@@ -18,7 +18,7 @@ import type { ClusterSpec } from "../../cluster/scenario/schema.ts";
 import { topologyOf } from "../../cluster/system/process-ids.ts";
 import { isApiFault } from "../cluster/api-faults.ts";
 import { answersOf } from "../cluster/pods/unanswered.ts";
-import type { clusterParts, OperatorScenario } from "../cluster/suite.ts";
+import { type clusterParts, errorAmong, type OperatorScenario } from "../cluster/suite.ts";
 import type { OperatorTypes } from "../cluster/system.ts";
 import {
   CALL_FAULTS,
@@ -85,13 +85,7 @@ export function recordingSuite(
       const unfit = workload.findIndex(isUnfitForCall);
       if (unfit >= 0)
         return { path: ["workload", unfit, "kind"], message: `a call can only get ${joinNames(CALL_FAULTS)}` };
-      const others = workload.filter((operation) =>
-        isStep(operation) ? isCommand(operation) : !isWriteFault(operation) && !isRestart(operation),
-      );
-      const found = base.contradiction({ ...rest, workload: others } as OperatorScenario);
-      if (found?.path[0] !== "workload") return found;
-      const operation = workload.filter(isCommand)[Number(found.path[1])]!;
-      return { ...found, path: found.path.with(1, workload.indexOf(operation)) };
+      return errorAmong(workload, isCommand, (commands) => base.contradiction({ ...rest, workload: commands }));
     },
     system(scenario) {
       const ids = hasStandby(scenario) ? [...parts.ids, STANDBY] : parts.ids;

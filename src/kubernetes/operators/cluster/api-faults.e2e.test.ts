@@ -111,3 +111,13 @@ test("generated runs have both faults, and can be simplified", () => {
     for (const { system } of suite.simplify(scenario)) expect(system.config.kubectl.sessions).toBeGreaterThan(0);
   }
 });
+
+test("a mistake in an operation is reported at its position, although a fault precedes it", () => {
+  const workload = [
+    { kind: "watchGap", atMs: 5000, durationMs: 1000 },
+    { kind: "delete", atMs: 8000, resource: "pods", name: "p", session: 9 },
+  ];
+  const phases = { chaosMs: 15_000, settleMs: 15_000 };
+  const scenario = decode(suite.schema, { suite: suite.name, system: {}, phases, workload }, "a scenario");
+  expect(suite.contradiction(scenario)?.path).toEqual(["workload", 1, "session"]);
+});
