@@ -9,8 +9,6 @@ import { type ObjectSource, Reachability, type RoutedCluster } from "./reachabil
 import type { Tone } from "./status.ts";
 import { servicesWithPods } from "./workloads.ts";
 
-const withoutAge = () => "";
-
 /** All health levels, worst first. */
 const TONES: readonly Tone[] = ["bad", "part", "leaving", "good"];
 
@@ -51,7 +49,7 @@ export function summarizeCluster(cluster: RoutedCluster, balancers: LoadBalancer
   const pods = cluster.objects<Pod>("pods").map((pod) => ({ pod, summary: summarizePod(pod, truthOf(pod)) }));
   const nodes = cluster.objects<Node>("nodes").map((node): NodeSummary => {
     const { name } = node.metadata;
-    const status = String(nodeCells(node, withoutAge)[1]).split(",")[0]!;
+    const status = String(nodeCells(node)[0]).split(",")[0]!;
     const own = pods
       .filter(({ pod }) => pod.spec.nodeName === name)
       .map(({ summary }) => summary)
@@ -78,7 +76,7 @@ export function summarizeCluster(cluster: RoutedCluster, balancers: LoadBalancer
  */
 function summarizePod(pod: Pod, truth: "dead" | "out of reach" | null): PodSummary {
   const { uid = "", namespace = "default", name, deletionTimestamp } = pod.metadata;
-  const [, ready, status] = podCells(pod, withoutAge).map(String) as [string, string, string];
+  const [ready, status] = podCells(pod, () => "").map(String) as [string, string];
   const [some, all] = ready.split("/");
   const isReady = some === all;
   const isLeaving = deletionTimestamp !== undefined || status === "Completed";

@@ -10,17 +10,15 @@ import type { Age, Cell, TableRow } from "./table.ts";
 
 /** The cells of a pod (kubernetes pkg/printers/internalversion/printers.go, printPod). */
 export function podCells(pod: Pod, age: Age): readonly Cell[] {
-  const { metadata, spec, status = {} } = pod;
+  const { spec, status = {} } = pod;
   const { ready, total, reason, restarts } = summaryOf(pod);
   const gates = spec.readinessGates ?? [];
   const open = gates.filter(({ conditionType }) => isConditionTrue(status.conditions, conditionType)).length;
   const isRecent = restarts.count > 0 && restarts.last !== "";
   return [
-    metadata.name,
     `${ready}/${total}`,
     reason,
     isRecent ? `${restarts.count} (${age(restarts.last)} ago)` : `${restarts.count}`,
-    age(metadata.creationTimestamp),
     status.podIPs?.[0]?.ip || "<none>",
     spec.nodeName || "<none>",
     status.nominatedNodeName || "<none>",

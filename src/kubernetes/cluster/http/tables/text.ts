@@ -1,5 +1,6 @@
 import type { Container, LabelSelector, Quantity, StringMap } from "../../../../../models/machinery/kinds/index.ts";
 import { formatQuantity, milliValue } from "../../../../../models/machinery/quantity.ts";
+import { compareText } from "../../../../engine/simulator/collections.ts";
 
 /** Formats labels as `a=b,c=d`, sorted by key (apimachinery labels.FormatLabels). */
 export function labelsText(labels: StringMap | undefined): string {
@@ -17,7 +18,7 @@ export function selectorText(selector: LabelSelector | undefined): string {
       text: { In: `${key} in ${set}`, NotIn: `${key} notin ${set}`, Exists: key, DoesNotExist: `!${key}` }[operator],
     };
   });
-  const sorted = [...equal, ...others].toSorted((a, b) => (a.key < b.key ? -1 : a.key > b.key ? 1 : 0));
+  const sorted = [...equal, ...others].toSorted((a, b) => compareText(a.key, b.key));
   return sorted.map(({ text }) => text).join(",");
 }
 

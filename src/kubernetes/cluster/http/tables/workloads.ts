@@ -8,6 +8,7 @@ import type {
   Job,
   PodDisruptionBudget,
   ReplicaSet,
+  ReplicationController,
   StatefulSet,
 } from "../../../../../models/machinery/kinds/index.ts";
 import { controllerOf, isDeleting } from "../../../../../models/machinery/meta.ts";
@@ -16,59 +17,76 @@ import { wallOf } from "../../../../../models/machinery/time.ts";
 import { humanDuration } from "./age.ts";
 import { metricsText } from "./metrics.ts";
 import type { Age, Cell } from "./table.ts";
-import { containerCells, selectorText } from "./text.ts";
+import { containerCells, labelsText, selectorText } from "./text.ts";
 
-export function replicaSetCells({ metadata, spec, status }: ReplicaSet, age: Age): readonly Cell[] {
-  return [
-    metadata.name,
+export const WORKLOAD_CELLS = {
+  ReplicaSet: ({ spec, status }: ReplicaSet) => [
     spec.replicas ?? 0,
     status?.replicas ?? 0,
     status?.readyReplicas ?? 0,
-    age(metadata.creationTimestamp),
     ...containerCells(spec.template?.spec.containers),
     selectorText(spec.selector) || "<none>",
-  ];
-}
-
-export function deploymentCells({ metadata, spec, status }: Deployment, age: Age): readonly Cell[] {
-  return [
-    metadata.name,
+  ],
+  ReplicationController: ({ spec, status }: Partial<ReplicationController>) => [
+    spec?.replicas ?? 0,
+    status?.replicas ?? 0,
+    status?.readyReplicas ?? 0,
+    ...containerCells(spec?.template?.spec.containers),
+    labelsText(spec?.selector),
+  ],
+  Deployment: ({ spec, status }: Deployment) => [
     `${status?.readyReplicas ?? 0}/${spec.replicas ?? 0}`,
     status?.updatedReplicas ?? 0,
     status?.availableReplicas ?? 0,
-    age(metadata.creationTimestamp),
     ...containerCells(spec.template.spec.containers),
     selectorText(spec.selector),
-  ];
-}
-
-export function statefulSetCells({ metadata, spec, status }: StatefulSet, age: Age): readonly Cell[] {
-  return [
-    metadata.name,
+  ],
+  StatefulSet: ({ spec, status }: StatefulSet) => [
     `${status?.readyReplicas ?? 0}/${spec.replicas ?? 0}`,
-    age(metadata.creationTimestamp),
     ...containerCells(spec.template.spec.containers),
-  ];
-}
-
-export function daemonSetCells({ metadata, spec, status }: DaemonSet, age: Age): readonly Cell[] {
-  const { nodeSelector, containers } = spec.template.spec;
-  return [
-    metadata.name,
+  ],
+  DaemonSet: ({ spec, status }: DaemonSet) => [
     status?.desiredNumberScheduled ?? 0,
     status?.currentNumberScheduled ?? 0,
     status?.numberReady ?? 0,
     status?.updatedNumberScheduled ?? 0,
     status?.numberAvailable ?? 0,
-    selectorText({ matchLabels: nodeSelector ?? {} }) || "<none>",
-    age(metadata.creationTimestamp),
-    ...containerCells(containers),
+    selectorText({ matchLabels: spec.template.spec.nodeSelector ?? {} }) || "<none>",
+    ...containerCells(spec.template.spec.containers),
     selectorText(spec.selector) || "<none>",
-  ];
-}
+  ],
+  Job: jobCells,
+  CronJob: ({ spec, status }: CronJob, age: Age) => [
+    spec.schedule,
+    spec.timeZone ?? "<none>",
+    spec.suspend === undefined ? "<unset>" : spec.suspend ? "True" : "False",
+    status?.active?.length ?? 0,
+    status?.lastScheduleTime === undefined ? "<none>" : age(status.lastScheduleTime),
+    ...containerCells(spec.jobTemplate.spec.template.spec.containers),
+    selectorText(spec.jobTemplate.spec.selector) || "<none>",
+  ],
+  ControllerRevision(revision: ControllerRevision) {
+    const owner = controllerOf(revision);
+    const { group } = parseApiVersion(owner?.apiVersion ?? "");
+    const controller = owner === null ? "<none>" : `${owner.kind.toLowerCase()}${group && `.${group}`}/${owner.name}`;
+    return [controller, revision.revision];
+  },
+  PodDisruptionBudget: ({ spec, status }: PodDisruptionBudget) => [
+    String(spec.minAvailable ?? "N/A"),
+    String(spec.maxUnavailable ?? "N/A"),
+    status?.disruptionsAllowed ?? 0,
+  ],
+  HorizontalPodAutoscaler: (scaler: HorizontalPodAutoscaler) => [
+    `${scaler.spec.scaleTargetRef.kind}/${scaler.spec.scaleTargetRef.name}`,
+    metricsText(scaler),
+    String(scaler.spec.minReplicas ?? "<unset>"),
+    scaler.spec.maxReplicas,
+    scaler.status?.currentReplicas ?? 0,
+  ],
+};
 
-export function jobCells(job: Job, age: Age): readonly Cell[] {
-  const { metadata, spec, status = {} } = job;
+function jobCells(job: Job, age: Age): readonly Cell[] {
+  const { spec, status = {} } = job;
   const { startTime, completionTime, succeeded = 0 } = status;
   const parallelism = spec.parallelism ?? 0;
   const wanted = spec.completions ?? (parallelism > 1 ? `1 of ${parallelism}` : 1);
@@ -79,11 +97,9 @@ export function jobCells(job: Job, age: Age): readonly Cell[] {
         ? age(startTime)
         : humanDuration(wallOf(completionTime) - wallOf(startTime));
   return [
-    metadata.name,
     stateOf(job),
     `${succeeded}/${wanted}`,
     duration,
-    age(metadata.creationTimestamp),
     ...containerCells(spec.template.spec.containers),
     selectorText(spec.selector) || "<none>",
   ];
@@ -95,54 +111,4 @@ function stateOf(job: Job): string {
   if (has("Failed")) return "Failed";
   if (isDeleting(job)) return "Terminating";
   return ["Suspended", "FailureTarget", "SuccessCriteriaMet"].find(has) ?? "Running";
-}
-
-export function cronJobCells({ metadata, spec, status }: CronJob, age: Age): readonly Cell[] {
-  const { suspend } = spec;
-  const job = spec.jobTemplate.spec;
-  return [
-    metadata.name,
-    spec.schedule,
-    spec.timeZone ?? "<none>",
-    suspend === undefined ? "<unset>" : suspend ? "True" : "False",
-    status?.active?.length ?? 0,
-    status?.lastScheduleTime === undefined ? "<none>" : age(status.lastScheduleTime),
-    age(metadata.creationTimestamp),
-    ...containerCells(job.template.spec.containers),
-    selectorText(job.selector) || "<none>",
-  ];
-}
-
-export function revisionCells(revision: ControllerRevision, age: Age): readonly Cell[] {
-  const owner = controllerOf(revision);
-  const { group } = parseApiVersion(owner?.apiVersion ?? "");
-  return [
-    revision.metadata.name,
-    owner === null ? "<none>" : `${owner.kind.toLowerCase()}${group && `.${group}`}/${owner.name}`,
-    revision.revision,
-    age(revision.metadata.creationTimestamp),
-  ];
-}
-
-export function budgetCells({ metadata, spec, status }: PodDisruptionBudget, age: Age): readonly Cell[] {
-  return [
-    metadata.name,
-    String(spec.minAvailable ?? "N/A"),
-    String(spec.maxUnavailable ?? "N/A"),
-    status?.disruptionsAllowed ?? 0,
-    age(metadata.creationTimestamp),
-  ];
-}
-
-export function autoscalerCells(scaler: HorizontalPodAutoscaler, age: Age): readonly Cell[] {
-  const { metadata, spec, status } = scaler;
-  return [
-    metadata.name,
-    `${spec.scaleTargetRef.kind}/${spec.scaleTargetRef.name}`,
-    metricsText(scaler),
-    String(spec.minReplicas ?? "<unset>"),
-    spec.maxReplicas,
-    status?.currentReplicas ?? 0,
-    age(metadata.creationTimestamp),
-  ];
 }
