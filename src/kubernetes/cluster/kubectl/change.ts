@@ -3,7 +3,6 @@ import { parseApiVersion } from "../../../../models/machinery/resources.ts";
 import type { ServedResource } from "../http/discovery/resources.ts";
 import { parseValue } from "../manifests/documents.ts";
 import type { KubectlCommand } from "../system/requests.ts";
-import { flagsNamed, KUBECTL_FLAGS } from "./flags.ts";
 import { objectsInFiles } from "./manifests.ts";
 import {
   kindName,
@@ -15,21 +14,6 @@ import {
   selectObjects,
 } from "./resources.ts";
 import { CommandError, type CommandResult, type CommandStep, type ParsedCommand } from "./types.ts";
-
-export const DELETE_FLAGS = flagsNamed(
-  "all",
-  "cascade",
-  "filename",
-  "force",
-  "gracePeriod",
-  "namespace",
-  "selector",
-  "wait",
-);
-export const SCALE_FLAGS = flagsNamed("namespace", "replicas");
-export const SET_FLAGS = flagsNamed("namespace");
-export const LABEL_FLAGS = flagsNamed("all", "namespace", "overwrite", "selector");
-export const PATCH_FLAGS = flagsNamed("namespace", "patch", "type");
 
 /** The object that a kubectl command changes, identified by resource, namespace and name. The object need not exist. */
 interface Target {
@@ -43,7 +27,7 @@ function targetsOf(given: ParsedCommand, words: readonly string[]): readonly Tar
   return picked.flatMap(({ resource, names }) => {
     if (names !== null)
       return names.map((name) => ({ resource, name, namespace: namespaceFor(resource, given.flags) }));
-    if (given.flags.text(KUBECTL_FLAGS.selector) === null && !given.flags.isOn(KUBECTL_FLAGS.all))
+    if (given.flags.text("selector") === null && !given.flags.isOn("all"))
       throw new CommandError("error: resource(s) were provided, but no name was specified");
     return selectObjects(given, { resource, names }).objects.map((object) => ({
       ...nameOf(resource, object),
@@ -65,16 +49,14 @@ function fields({ resource, name, namespace }: Target) {
   return { resource: resource.name, name, namespace };
 }
 
-function steps(all: readonly CommandStep[], text = ""): CommandResult {
-  return all.length === 0
-    ? { kind: "printed", text: text || "No resources found" }
-    : { kind: "steps", text, steps: all };
+function steps(all: readonly CommandStep[]): CommandResult {
+  return all.length === 0 ? { kind: "printed", text: "No resources found" } : { kind: "steps", text: "", steps: all };
 }
 
 export function kubectlDelete(given: ParsedCommand): CommandResult {
   const { words, flags, view } = given;
   const inFiles =
-    flags.all(KUBECTL_FLAGS.filename).length === 0
+    flags.all("filename").length === 0
       ? null
       : objectsInFiles(given).objects.map((object) => {
           const resource = resolveResource(
@@ -84,13 +66,13 @@ export function kubectlDelete(given: ParsedCommand): CommandResult {
           return { ...nameOf(resource, object), resource };
         });
   const targets = inFiles ?? targetsOf(given, words);
-  const isForced = flags.isOn(KUBECTL_FLAGS.force);
-  const gracePeriodSeconds = flags.whole(KUBECTL_FLAGS.gracePeriod) ?? (isForced ? 0 : null);
+  const isForced = flags.isOn("force");
+  const gracePeriodSeconds = flags.whole("grace-period") ?? (isForced ? 0 : null);
   if (gracePeriodSeconds === 0 && !isForced)
     throw new CommandError(
       "error: --grace-period=0 needs --force: the object would be deleted without waiting for its programs to end",
     );
-  const propagation = cascade(flags.text(KUBECTL_FLAGS.cascade));
+  const propagation = cascade(flags.text("cascade"));
   return steps(
     targets.map((target) => {
       const { resource, name, namespace } = target;
@@ -99,7 +81,7 @@ export function kubectlDelete(given: ParsedCommand): CommandResult {
         ...fields(target),
         ...(propagation === null ? {} : { propagation }),
         ...(gracePeriodSeconds === null ? {} : { gracePeriodSeconds }),
-        wait: flags.isOn(KUBECTL_FLAGS.wait, !isForced),
+        wait: flags.isOn("wait", !isForced),
       };
       const where = resource.namespaced ? ` from ${namespace} namespace` : "";
       // kubectl would report a missing object; that of the models takes it as deleted.
@@ -121,7 +103,7 @@ function cascade(text: string | null): "Orphan" | "Background" | "Foreground" | 
 }
 
 export function kubectlScale(given: ParsedCommand): CommandResult {
-  const replicas = given.flags.whole(KUBECTL_FLAGS.replicas);
+  const replicas = given.flags.whole("replicas");
   if (replicas === null || replicas < 0)
     throw new CommandError(
       "error: The --replicas=COUNT flag is required, and COUNT must be greater than or equal to 0",
@@ -177,7 +159,7 @@ export function labelOrAnnotate(kind: "label" | "annotate", given: ParsedCommand
   const field = kind === "label" ? "labels" : "annotations";
   const verb = kind === "label" ? "labeled" : "annotated";
   const targets = targetsOf(given, given.words.slice(0, first));
-  for (const { resource, name, namespace } of given.flags.isOn(KUBECTL_FLAGS.overwrite) ? [] : targets) {
+  for (const { resource, name, namespace } of given.flags.isOn("overwrite") ? [] : targets) {
     const { metadata } =
       given.view
         .objects(resource.name)
@@ -198,10 +180,10 @@ export function labelOrAnnotate(kind: "label" | "annotate", given: ParsedCommand
 
 export function kubectlPatch(given: ParsedCommand): CommandResult {
   const { flags } = given;
-  const type = flags.text(KUBECTL_FLAGS.type) ?? "strategic";
+  const type = flags.text("type") ?? "strategic";
   if (type !== "merge" && type !== "strategic")
     throw new CommandError(`error: --type must be one of [merge strategic], not "${type}"`);
-  const content = parsePatch(flags.text(KUBECTL_FLAGS.patch));
+  const content = parsePatch(flags.text("patch"));
   return steps(
     targetsOf(given, given.words).map((target) =>
       stepFor(

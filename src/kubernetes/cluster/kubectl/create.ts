@@ -1,19 +1,9 @@
 import type { Container, KubeObject } from "../../../../models/machinery/kinds/index.ts";
-import { flagsNamed, KUBECTL_FLAGS } from "./flags.ts";
 import { applyObjectStep, objectsInFiles } from "./manifests.ts";
 import { selectObject } from "./resources.ts";
 import { CommandError, type CommandResult, type ParsedCommand } from "./types.ts";
 
-export const APPLY_FLAGS = flagsNamed("filename", "namespace");
-export const CREATE_FLAGS = flagsNamed("filename", "fromLiteral", "image", "namespace", "port", "replicas");
-export const RUN_FLAGS = flagsNamed("image", "namespace", "port", "restart");
-export const EXPOSE_FLAGS = flagsNamed("name", "namespace", "port", "targetPort", "type");
-
-export function kubectlApply(given: ParsedCommand): CommandResult {
-  return writeFiles("apply", given);
-}
-
-function writeFiles(verb: "apply" | "create", given: ParsedCommand): CommandResult {
+export function writeFiles(verb: "apply" | "create", given: ParsedCommand): CommandResult {
   const { objects, warnings } = objectsInFiles(given);
   return { kind: "steps", text: warnings, steps: objects.map((object) => applyObjectStep(verb, object)) };
 }
@@ -21,7 +11,7 @@ function writeFiles(verb: "apply" | "create", given: ParsedCommand): CommandResu
 /** kubectl create, from files or for the kinds that people create by hand (kubectl pkg/cmd/create). */
 export function kubectlCreate(given: ParsedCommand): CommandResult {
   const { words, flags } = given;
-  if (words.length === 0 && flags.all(KUBECTL_FLAGS.filename).length > 0) return writeFiles("create", given);
+  if (words.length === 0 && flags.all("filename").length > 0) return writeFiles("create", given);
   const [type = "", name] = words;
   const make = { deployment, deploy: deployment, namespace, ns: namespace, configmap, cm: configmap }[type];
   if (make === undefined)
@@ -32,26 +22,26 @@ export function kubectlCreate(given: ParsedCommand): CommandResult {
 
 const placed = ({ flags }: ParsedCommand, name: string) => ({
   name,
-  namespace: flags.text(KUBECTL_FLAGS.namespace) ?? "default",
+  namespace: flags.text("namespace") ?? "default",
 });
 
 function containerOf({ flags }: ParsedCommand, name: string) {
-  const image = flags.text(KUBECTL_FLAGS.image);
+  const image = flags.text("image");
   if (image === null) throw new CommandError('error: required flag(s) "image" not set');
-  const containerPort = flags.whole(KUBECTL_FLAGS.port);
+  const containerPort = flags.whole("port");
   return { name, image, ...(containerPort === null ? {} : { ports: [{ containerPort }] }) };
 }
 
 function deployment(given: ParsedCommand, name: string): KubeObject {
   const labels = { app: name };
-  const image = given.flags.text(KUBECTL_FLAGS.image) ?? "";
+  const image = given.flags.text("image") ?? "";
   const container = containerOf(given, image.split("/").at(-1)!.split(/[:@]/)[0] || name);
   return {
     apiVersion: "apps/v1",
     kind: "Deployment",
     metadata: { ...placed(given, name), labels },
     spec: {
-      replicas: given.flags.whole(KUBECTL_FLAGS.replicas) ?? 1,
+      replicas: given.flags.whole("replicas") ?? 1,
       selector: { matchLabels: labels },
       template: { metadata: { labels }, spec: { containers: [container] } },
     },
@@ -63,7 +53,7 @@ function namespace(_: ParsedCommand, name: string): KubeObject {
 }
 
 function configmap(given: ParsedCommand, name: string): KubeObject {
-  const pairs = given.flags.all(KUBECTL_FLAGS.fromLiteral).map((text) => {
+  const pairs = given.flags.all("from-literal").map((text) => {
     const at = text.indexOf("=");
     if (at <= 0) throw new CommandError(`error: invalid literal source ${text}, expected key=value`);
     return [text.slice(0, at), text.slice(at + 1)];
@@ -86,7 +76,7 @@ export function kubectlRun(given: ParsedCommand): CommandResult {
     metadata: { ...placed(given, name), labels: { run: name } },
     spec: {
       containers: [containerOf(given, name)],
-      restartPolicy: given.flags.text(KUBECTL_FLAGS.restart) ?? "Always",
+      restartPolicy: given.flags.text("restart") ?? "Always",
     },
   };
   return { kind: "steps", text: "", steps: [applyObjectStep("create", pod as KubeObject)] };
@@ -106,17 +96,17 @@ export function kubectlExpose(given: ParsedCommand): CommandResult {
   const { flags } = given;
   const { name, namespace: place = "default", labels } = object.metadata;
   const template = object.spec.template?.spec.containers[0]?.ports?.[0]?.containerPort;
-  const port = flags.whole(KUBECTL_FLAGS.port) ?? template ?? null;
+  const port = flags.whole("port") ?? template ?? null;
   if (port === null) throw new CommandError("error: couldn't find port via --port flag or introspection");
   const selector =
     object.spec.selector?.matchLabels ?? (object.kind === ("Pod" as string) ? labels : object.spec.selector);
-  const targetPort = flags.whole(KUBECTL_FLAGS.targetPort) ?? port;
+  const targetPort = flags.whole("target-port") ?? port;
   const service = {
     apiVersion: "v1",
     kind: "Service",
-    metadata: { name: flags.text(KUBECTL_FLAGS.name) ?? name, namespace: place },
+    metadata: { name: flags.text("name") ?? name, namespace: place },
     spec: {
-      type: flags.text(KUBECTL_FLAGS.type) ?? "ClusterIP",
+      type: flags.text("type") ?? "ClusterIP",
       selector,
       ports: [{ port, targetPort, protocol: "TCP" }],
     },

@@ -4,89 +4,105 @@
  */
 
 import type { Pod } from "../../../../models/machinery/kinds/index.ts";
+import { ownField } from "../../../../models/machinery/meta.ts";
 import { nearestName } from "../../../engine/narration/nearest.ts";
 import { alignColumns } from "./align.ts";
 import * as change from "./change.ts";
 import { parseCommandLine, pipeFilter } from "./command-line.ts";
 import * as make from "./create.ts";
-import { DESCRIBE_FLAGS, kubectlDescribe } from "./describe/index.ts";
-import { type Flag, KUBECTL_FLAGS, parseFlags } from "./flags.ts";
-import { GET_FLAGS, kubectlGet } from "./get.ts";
+import { kubectlDescribe } from "./describe/index.ts";
+import { type FlagName, KUBECTL_FLAGS, parseFlags } from "./flags.ts";
+import { kubectlGet } from "./get.ts";
 import * as nodes from "./nodes.ts";
 import { parseResourceArgs, resourcesOf, selectObject } from "./resources.ts";
-import { kubectlRollout, ROLLOUT_FLAGS } from "./rollout.ts";
+import { kubectlRollout } from "./rollout.ts";
 import { CommandError, type CommandResult, type KubectlContext, type ParsedCommand } from "./types.ts";
-import { kubectlWait, WAIT_FLAGS } from "./wait.ts";
+import { kubectlWait } from "./wait.ts";
 
 export type { CommandResult, CommandStep, KubectlContext, OutputStream } from "./types.ts";
 
 interface Command {
   readonly summary: string;
   readonly example: string;
-  readonly flags: readonly Flag[];
+  readonly flags: readonly FlagName[];
   readonly run: (given: ParsedCommand) => CommandResult;
 }
 
 const COMMANDS: Readonly<Record<string, Command>> = {
-  get: { summary: "Display one or many resources", example: "get pods -A -o wide", flags: GET_FLAGS, run: kubectlGet },
+  get: {
+    summary: "Display one or many resources",
+    example: "get pods -A -o wide",
+    flags: [
+      "all-namespaces",
+      "label-columns",
+      "namespace",
+      "no-headers",
+      "output",
+      "selector",
+      "show-labels",
+      "sort-by",
+      "watch",
+    ],
+    run: kubectlGet,
+  },
   describe: {
     summary: "Show details of a resource",
     example: "describe pod web",
-    flags: DESCRIBE_FLAGS,
+    flags: ["all-namespaces", "namespace", "selector"],
     run: kubectlDescribe,
   },
   apply: {
     summary: "Apply manifests",
     example: "apply -f editor.yaml",
-    flags: make.APPLY_FLAGS,
-    run: make.kubectlApply,
+    flags: ["filename", "namespace"],
+    run: (given) => make.writeFiles("apply", given),
   },
   create: {
     summary: "Create a resource",
     example: "create deployment web --image=nginx --replicas=3",
-    flags: make.CREATE_FLAGS,
+    flags: ["filename", "from-literal", "image", "namespace", "port", "replicas"],
     run: make.kubectlCreate,
   },
   run: {
     summary: "Run an image in a pod",
     example: "run test --image=nginx",
-    flags: make.RUN_FLAGS,
+    flags: ["image", "namespace", "port", "restart"],
     run: make.kubectlRun,
   },
   expose: {
     summary: "Create a service for a workload",
     example: "expose deployment web --port=80",
-    flags: make.EXPOSE_FLAGS,
+    flags: ["name", "namespace", "port", "target-port", "type"],
     run: make.kubectlExpose,
   },
   delete: {
     summary: "Delete resources",
     example: "delete pod web-1",
-    flags: change.DELETE_FLAGS,
+    flags: ["all", "cascade", "filename", "force", "grace-period", "namespace", "selector", "wait"],
     run: change.kubectlDelete,
   },
   scale: {
     summary: "Set the number of replicas",
     example: "scale deployment web --replicas=5",
-    flags: change.SCALE_FLAGS,
+    flags: ["namespace", "replicas"],
     run: change.kubectlScale,
   },
   set: {
     summary: "Set the image of containers",
     example: "set image deployment/web nginx=nginx:2",
-    flags: change.SET_FLAGS,
+    flags: ["namespace"],
     run: change.kubectlSet,
   },
   rollout: {
     summary: "Manage a rollout: status, history, restart, undo, pause, resume",
     example: "rollout status deployment/web",
-    flags: ROLLOUT_FLAGS,
+    flags: ["namespace", "to-revision", "watch"],
     run: kubectlRollout,
   },
   drain: {
     summary: "Evict all pods of a node, for maintenance",
     example: "drain node-1 --ignore-daemonsets",
-    flags: nodes.DRAIN_FLAGS,
+    flags: ["delete-emptydir-data", "force", "grace-period", "ignore-daemonsets", "timeout"],
     run: nodes.kubectlDrain,
   },
   cordon: {
@@ -105,31 +121,31 @@ const COMMANDS: Readonly<Record<string, Command>> = {
   label: {
     summary: "Change labels",
     example: "label node node-1 disk=ssd",
-    flags: change.LABEL_FLAGS,
+    flags: ["all", "namespace", "overwrite", "selector"],
     run: (given) => change.labelOrAnnotate("label", given),
   },
   annotate: {
     summary: "Change annotations",
     example: "annotate deployment web kubernetes.io/change-cause=v2",
-    flags: change.LABEL_FLAGS,
+    flags: ["all", "namespace", "overwrite", "selector"],
     run: (given) => change.labelOrAnnotate("annotate", given),
   },
   patch: {
     summary: "Change fields of a resource",
     example: `patch deployment web -p '{"spec":{"replicas":2}}'`,
-    flags: change.PATCH_FLAGS,
+    flags: ["namespace", "patch", "type"],
     run: change.kubectlPatch,
   },
   wait: {
     summary: "Wait for a condition",
     example: "wait --for=condition=Available deployment/web --timeout=5m",
-    flags: WAIT_FLAGS,
+    flags: ["all", "for", "namespace", "selector", "timeout"],
     run: kubectlWait,
   },
   logs: {
     summary: "Print what a container has written",
     example: "logs web-1",
-    flags: [KUBECTL_FLAGS.follow, KUBECTL_FLAGS.namespace],
+    flags: ["follow", "namespace"],
     run: logs,
   },
   top: { summary: "Show what nodes or pods use", example: "top nodes", flags: [], run: top },
@@ -146,11 +162,10 @@ export function runCommandLine(text: string, view: KubectlContext): CommandResul
     const { words, piped } = parseCommandLine(text);
     const [name, ...rest] = words;
     if (name === undefined) return { kind: "printed", text: piped === null ? "" : HELP() };
-    const command = Object.hasOwn(COMMANDS, name) ? COMMANDS[name]! : null;
-    if (command === null) throw new CommandError(`error: unknown command "${name}" for "kubectl"${meant(name)}`);
-    const { words: own, flags } = parseFlags(rest, [...command.flags, KUBECTL_FLAGS.help]);
-    if (flags.isOn(KUBECTL_FLAGS.help))
-      return { kind: "printed", text: `${command.summary}\n\n${flagText(name, command)}` };
+    const command = ownField(COMMANDS, name);
+    if (command === undefined) throw new CommandError(`error: unknown command "${name}" for "kubectl"${meant(name)}`);
+    const { words: own, flags } = parseFlags(rest, [...command.flags, "help"]);
+    if (flags.isOn("help")) return { kind: "printed", text: `${command.summary}\n\n${flagText(name, command)}` };
     const answer = command.run({ words: own, flags, view });
     if (piped === null) return answer;
     const filter = pipeFilter(piped);
@@ -174,10 +189,12 @@ function HELP(): string {
 }
 
 function flagText(name: string, { example, flags }: Command): string {
-  const names = flags.map(({ name: flag, letter }) => `  ${letter === undefined ? "    " : `-${letter}, `}--${flag}`);
-  return [`Example:\n  kubectl ${example}`, ...(names.length === 0 ? [] : [`\nOptions of ${name}:`, ...names])].join(
-    "\n",
-  );
+  const names = flags.map((flag) => {
+    const { letter } = KUBECTL_FLAGS[flag];
+    return `  ${letter === undefined ? "    " : `-${letter}, `}--${flag}`;
+  });
+  const options = names.length === 0 ? [] : [`\nOptions of ${name}:`, ...names];
+  return [`Example:\n  kubectl ${example}`, ...options].join("\n");
 }
 
 function logs(given: ParsedCommand): CommandResult {
@@ -219,11 +236,11 @@ export function completionsOf(text: string, view: KubectlContext): readonly stri
 function candidates(words: readonly string[], view: KubectlContext): readonly string[] {
   const [name = "", ...rest] = words;
   if (rest.length === 0) return Object.keys(COMMANDS);
-  const command = Object.hasOwn(COMMANDS, name) ? COMMANDS[name]! : null;
+  const command = ownField(COMMANDS, name);
   const before = rest.at(-2);
   const last = rest.at(-1) ?? "";
-  if (command === null) return [];
-  if (last.startsWith("-")) return command.flags.map((flag) => `--${flag.name}${flag.kind === "text" ? "=" : ""}`);
+  if (command === undefined) return [];
+  if (last.startsWith("-")) return command.flags.map((flag) => `--${flag}${KUBECTL_FLAGS[flag].isSwitch ? "" : "="}`);
   if (before === "-n" || before === "--namespace")
     return view.objects("namespaces").map(({ metadata }) => metadata.name);
   if (before === "-o") return ["json", "name", "wide", "yaml"];

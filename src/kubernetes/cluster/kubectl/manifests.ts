@@ -3,7 +3,6 @@ import { resourceOfKind } from "../../../../models/machinery/resources.ts";
 import { formatDiagnostics, readManifests } from "../manifests/index.ts";
 import { withoutSecrets } from "../scenario/secrets.ts";
 import { inInstallOrder } from "../scenario/user-manifests.ts";
-import { KUBECTL_FLAGS } from "./flags.ts";
 import { kindName, nameOf } from "./resources.ts";
 import { CommandError, type CommandStep, type ParsedCommand } from "./types.ts";
 
@@ -12,7 +11,7 @@ export function objectsInFiles({ flags, view }: ParsedCommand): {
   readonly objects: readonly KubeObject[];
   readonly warnings: string;
 } {
-  const paths = flags.all(KUBECTL_FLAGS.filename);
+  const paths = flags.all("filename");
   if (paths.length === 0) throw new CommandError("error: must specify -f");
   const files = paths.map((path) => {
     const text = view.file(path);
@@ -22,7 +21,7 @@ export function objectsInFiles({ flags, view }: ParsedCommand): {
   const { objects, warnings, flaws: errors } = readManifests(files);
   if (errors.length > 0) throw new CommandError(formatDiagnostics(errors).join("\n"));
   if (objects.length === 0) throw new CommandError(`error: no objects passed to ${paths.join(", ")}`);
-  const namespace = flags.text(KUBECTL_FLAGS.namespace);
+  const namespace = flags.text("namespace");
   const placed = objects.map(({ object }) =>
     namespace === null || !resourceOfKind(object.apiVersion, object.kind).namespaced
       ? object

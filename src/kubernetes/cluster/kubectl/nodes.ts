@@ -1,11 +1,8 @@
 import type { Node, Pod, Taint } from "../../../../models/machinery/kinds/index.ts";
 import { controllerOf } from "../../../../models/machinery/meta.ts";
 import { isPodTerminal } from "../../../../models/machinery/pods.ts";
-import { flagsNamed, KUBECTL_FLAGS } from "./flags.ts";
 import { notFound, resolveResource } from "./resources.ts";
 import { CommandError, type CommandResult, type CommandStep, type ParsedCommand } from "./types.ts";
-
-export const DRAIN_FLAGS = flagsNamed("deleteEmptydirData", "force", "gracePeriod", "ignoreDaemonsets", "timeout");
 
 function nodeMeant({ words, view }: ParsedCommand): Node {
   const [word] = words;
@@ -42,14 +39,14 @@ export function kubectlDrain(given: ParsedCommand): CommandResult {
   const others = pods.filter((pod) => !ofDaemons.includes(pod));
   const isTemporary = ({ spec }: Pod) => (spec.volumes ?? []).some((volume) => "emptyDir" in volume);
   const refusals = [
-    [KUBECTL_FLAGS.ignoreDaemonsets, ofDaemons, "DaemonSet-managed Pods (use --ignore-daemonsets to ignore)"],
+    ["ignore-daemonsets", ofDaemons, "DaemonSet-managed Pods (use --ignore-daemonsets to ignore)"],
     [
-      KUBECTL_FLAGS.deleteEmptydirData,
+      "delete-emptydir-data",
       others.filter((pod) => isTemporary(pod) && !isPodTerminal(pod)),
       "Pods with local storage (use --delete-emptydir-data to override)",
     ],
     [
-      KUBECTL_FLAGS.force,
+      "force",
       others.filter((pod) => controllerOf(pod) === null && !isPodTerminal(pod)),
       "Pods that declare no controller (use --force to override)",
     ],
@@ -62,8 +59,8 @@ export function kubectlDrain(given: ParsedCommand): CommandResult {
     const text = `node/${node} cordoned\nerror: unable to drain node "${node}" due to error: ${reason}, continuing command...`;
     return { kind: "steps", text: "", steps: [{ ...cordonStep("cordon", node), says: () => text }] };
   }
-  const timeoutMs = Math.ceil(1000 * (flags.seconds(KUBECTL_FLAGS.timeout) ?? 0));
-  const gracePeriodSeconds = flags.whole(KUBECTL_FLAGS.gracePeriod) ?? -1;
+  const timeoutMs = Math.ceil(1000 * (flags.seconds("timeout") ?? 0));
+  const gracePeriodSeconds = flags.whole("grace-period") ?? -1;
   const evicted = others.map((pod) => `evicting pod ${nameOfPod(pod)}`);
   const step: CommandStep = {
     command: { kind: "drain", node, gracePeriodSeconds, timeoutMs },

@@ -3,7 +3,7 @@ import type { ResourceInfo } from "../../../../models/machinery/resources.ts";
 import { matchesLabels, parseLabelSelector } from "../../../../models/machinery/selectors.ts";
 import { nearestName } from "../../../engine/narration/nearest.ts";
 import { BUILT_IN_RESOURCES, customResources, type ServedResource } from "../http/discovery/resources.ts";
-import { type Flags, KUBECTL_FLAGS } from "./flags.ts";
+import type { Flags } from "./flags.ts";
 import { CommandError, type KubectlContext, type ObjectName, type ParsedCommand } from "./types.ts";
 
 export const CRD_RESOURCE = "customresourcedefinitions.apiextensions.k8s.io";
@@ -62,7 +62,7 @@ export function parseResourceArgs(view: KubectlContext, words: readonly string[]
 
 /** The namespace of a command; empty for objects without one. */
 export function namespaceFor({ namespaced }: ResourceInfo, flags: Flags): string {
-  return namespaced ? (flags.text(KUBECTL_FLAGS.namespace) ?? "default") : "";
+  return namespaced ? (flags.text("namespace") ?? "default") : "";
 }
 
 /** Returns a kind's name as kubectl's messages print it, such as `deployment.apps`. */
@@ -83,7 +83,7 @@ export function selectObjects(
   { view, flags }: ParsedCommand,
   { resource, names }: ResourceSelection,
 ): { readonly objects: readonly KubeObject[]; readonly missing: readonly string[] } {
-  const everywhere = !resource.namespaced || flags.isOn(KUBECTL_FLAGS.allNamespaces);
+  const everywhere = !resource.namespaced || flags.isOn("all-namespaces");
   const namespace = namespaceFor(resource, flags);
   const there = view.objects(resource.name).filter(({ metadata }) => everywhere || metadata.namespace === namespace);
   if (names !== null) {
@@ -95,7 +95,7 @@ export function selectObjects(
       missing: found.flatMap((one) => (typeof one === "string" ? [notFound(resource, one)] : [])),
     };
   }
-  const text = flags.text(KUBECTL_FLAGS.selector);
+  const text = flags.text("selector");
   if (text === null) return { objects: there, missing: [] };
   const selector = parseLabelSelector(text);
   if (selector === null) throw new CommandError(`error: unable to parse requirement: ${text}`);

@@ -12,11 +12,8 @@ import { CHANGE_CAUSE_ANNOTATION } from "../../../../models/machinery/well-known
 import type { KubectlCommand } from "../system/requests.ts";
 import { alignColumns } from "./align.ts";
 import { revisionOf } from "./describe/workloads.ts";
-import { flagsNamed, KUBECTL_FLAGS } from "./flags.ts";
 import { kindName, nameOf, selectObject } from "./resources.ts";
 import { CommandError, type CommandResult, type ObjectName, type OutputStream, type ParsedCommand } from "./types.ts";
-
-export const ROLLOUT_FLAGS = flagsNamed("namespace", "toRevision", "watch");
 
 const KINDS = ["Deployment", "StatefulSet", "DaemonSet"];
 
@@ -38,7 +35,7 @@ export function kubectlRollout(given: ParsedCommand): CommandResult {
   const about = nameOf(resource, object);
   if (what === "status") return { kind: "follows", following: statusOf(about) };
   if (what === "history") return { kind: "printed", text: historyOf(given, object) };
-  const toRevision = given.flags.whole(KUBECTL_FLAGS.toRevision) ?? 0;
+  const toRevision = given.flags.whole("to-revision") ?? 0;
   const command: KubectlCommand =
     what === "restart"
       ? { kind: "rolloutRestart", ...about }
@@ -73,14 +70,9 @@ const goesOn = (text: string) => ({ text, hasEnded: false });
 const ends = (text: string) => ({ text, hasEnded: true });
 
 function progressOf(object: KubeObject) {
-  switch (object.kind) {
-    case "Deployment":
-      return progressOfDeployment(object as Deployment);
-    case "DaemonSet":
-      return progressOfDaemonSet(object as DaemonSet);
-    default:
-      return progressOfStatefulSet(object as StatefulSet);
-  }
+  if (object.kind === "Deployment") return progressOfDeployment(object as Deployment);
+  if (object.kind === "DaemonSet") return progressOfDaemonSet(object as DaemonSet);
+  return progressOfStatefulSet(object as StatefulSet);
 }
 
 function progressOfDeployment({ metadata: { name, generation = 0 }, spec, status }: Deployment) {

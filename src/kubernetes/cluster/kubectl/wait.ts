@@ -1,10 +1,7 @@
 import { findCondition } from "../../../../models/machinery/conditions.ts";
 import type { Condition, KubeObject } from "../../../../models/machinery/kinds/index.ts";
-import { flagsNamed, KUBECTL_FLAGS } from "./flags.ts";
 import { kindName, parseResourceArgs, selectObjects } from "./resources.ts";
 import { CommandError, type CommandResult, type ParsedCommand } from "./types.ts";
-
-export const WAIT_FLAGS = flagsNamed("all", "for", "namespace", "selector", "timeout");
 
 interface WithStatus extends KubeObject {
   readonly status?: { readonly conditions?: readonly Condition[] };
@@ -13,7 +10,7 @@ interface WithStatus extends KubeObject {
 /** kubectl wait --for=condition=NAME[=VALUE] or --for=delete (kubectl pkg/cmd/wait). */
 export function kubectlWait(given: ParsedCommand): CommandResult {
   const { words, flags, view } = given;
-  const wanted = flags.text(KUBECTL_FLAGS.for) ?? "";
+  const wanted = flags.text("for") ?? "";
   const [, type, status = "true"] = /^condition=([^=]+)(?:=(.+))?$/i.exec(wanted) ?? [];
   if (type === undefined && wanted !== "delete")
     throw new CommandError("error: expected --for=condition=NAME, such as --for=condition=Ready, or --for=delete");
@@ -25,7 +22,7 @@ export function kubectlWait(given: ParsedCommand): CommandResult {
     objects.map(({ metadata: { uid, name } }) => ({ resource, uid, name })),
   );
   if (awaited.length === 0) throw new CommandError("error: no matching resources found");
-  const endUs = view.wallUs + Math.round(1_000_000 * (flags.seconds(KUBECTL_FLAGS.timeout) ?? 30));
+  const endUs = view.wallUs + Math.round(1_000_000 * (flags.seconds("timeout") ?? 30));
   let left = awaited;
   return {
     kind: "follows",

@@ -8,15 +8,12 @@ import type {
 } from "../../../../../models/machinery/kinds/index.ts";
 import { SERVICE_NAME_LABEL } from "../../../../../models/machinery/well-known.ts";
 import { agesAt, labelsText } from "../../http/tables/index.ts";
-import { flagsNamed } from "../flags.ts";
 import { parseResourceArgs, selectObjects } from "../resources.ts";
 import { CommandError, type CommandResult, type KubectlContext, type ParsedCommand } from "../types.ts";
 import { describeNode } from "./node.ts";
 import { describePod } from "./pod.ts";
 import { DescribeWriter } from "./sheet.ts";
 import * as workloads from "./workloads.ts";
-
-export const DESCRIBE_FLAGS = flagsNamed("allNamespaces", "namespace", "selector");
 
 /**
  * Implements `kubectl describe` (kubectl pkg/describe/describe.go). A name that is given may also be a prefix of object
