@@ -8,6 +8,7 @@ import { FaultSchema, type Scenario } from "../../engine/harness/suite/scenario.
 import { decode, described, integer, numberIn, withDefault } from "../../engine/harness/suite/schema.ts";
 import type { AnySuite, Suite } from "../../engine/harness/suite/suite.ts";
 import { formatSeconds } from "../../engine/reporters/format.ts";
+import { optional } from "../../engine/simulator/schema.ts";
 import type { World } from "../../engine/simulator/world.ts";
 import { commandApiServers } from "../cluster/api-faults/inject.ts";
 import { API_FAULTS, ApiFaultSchema } from "../cluster/api-faults/schema.ts";
@@ -65,9 +66,7 @@ export type ServedScenario = Scenario<ClusterSpec, ServedEvent> & { readonly rec
 const schema = Schema.Struct({
   ...clusterFields,
   suite: Schema.Literal("served"),
-  recordedBy: Schema.optionalKey(
-    described(Schema.String, "The version of seatrial that made the recording. Left out: the running one."),
-  ),
+  recordedBy: optional(Schema.String, "The version of seatrial that made the recording. Left out: the running one."),
   workload: withDefault(Schema.Array(EventSchema), []),
   phases: Schema.Struct({
     chaosMs: described(Time, "How long the cluster was served, in milliseconds of virtual time."),

@@ -1,30 +1,27 @@
 import * as Schema from "effect/Schema";
 import { described } from "../../../engine/harness/suite/schema.ts";
-
-const optional = Schema.optionalKey;
+import { optional } from "../../../engine/simulator/schema.ts";
 
 const trigger = {
   when: optional(
-    described(
-      Schema.Literals(["added", "modified", "terminating"]),
-      "It begins when a client's watch is to be told that an object is added, is modified, or has got its deletion timestamp. Left out: at once.",
-    ),
+    Schema.Literals(["added", "modified", "terminating"]),
+    "It begins when a client's watch is to be told that an object is added, is modified, or has got its deletion timestamp. Left out: at once.",
   ),
-  name: optional(described(Schema.String, "The name of the object that `when` waits for. Left out: any.")),
+  name: optional(Schema.String, "The name of the object that `when` waits for. Left out: any."),
 };
 
 /** The faults that alter what API servers return to external clients. The cluster's own components are not affected. */
 export const API_FAULTS = {
   staleApiServer: described(
     Schema.Struct({
-      resource: optional(described(Schema.String, "Only this resource is stale, named as in kubectl. Left out: all.")),
+      resource: optional(Schema.String, "Only this resource is stale, named as in kubectl. Left out: all."),
       ...trigger,
     }),
     "A second API server stops learning of changes, and gets the new reads that accept a cached state. A client that restarts sees that older state.",
   ),
   watchGap: described(
     Schema.Struct({
-      resource: optional(described(Schema.String, "The resource that is watched, named as in kubectl. Left out: any.")),
+      resource: optional(Schema.String, "The resource that is watched, named as in kubectl. Left out: any."),
       ...trigger,
     }),
     "Watches get no events, and then expire, so that clients list again and miss the states in between. With `when`, the gap lasts as long as that state of the object.",

@@ -1,6 +1,7 @@
 import * as Schema from "effect/Schema";
 import { PointSchema } from "../../../engine/harness/suite/scenario.ts";
 import { described, integer, Milliseconds, withDefault } from "../../../engine/harness/suite/schema.ts";
+import { optional } from "../../../engine/simulator/schema.ts";
 import { ManifestSchema, type ManifestSpec, manifestFields } from "./schema.ts";
 
 const common = {
@@ -19,11 +20,9 @@ const named = {
   ),
 };
 const onNode = { ...common, node: described(Schema.String, "The name of the node, such as node-1.") };
-const as = Schema.optionalKey(
-  described(
-    Schema.NonEmptyString,
-    "The user to impersonate. RBAC then decides the request; only the default admission plugins prevent an escalation.",
-  ),
+const as = optional(
+  Schema.NonEmptyString,
+  "The user to impersonate. RBAC then decides the request; only the default admission plugins prevent an escalation.",
 );
 const TaintEffect = Schema.Literals(["NoSchedule", "PreferNoSchedule", "NoExecute"]);
 
@@ -53,7 +52,7 @@ export const OperationSchema = Schema.Union([
     {
       ...common,
       ...manifestFields,
-      dryRun: Schema.optionalKey(described(Schema.Boolean, "Whether the server only checks the objects.")),
+      dryRun: optional(Schema.Boolean, "Whether the server only checks the objects."),
       as,
     },
     "kubectl create",
@@ -125,7 +124,7 @@ export const OperationSchema = Schema.Union([
       type: withDefault(Schema.Literals(["merge", "strategic"]), "strategic"),
       patch: ManifestSchema,
       subresource: Schema.optionalKey(Schema.Literals(["status", "scale", "resize", "approval"])),
-      dryRun: Schema.optionalKey(described(Schema.Boolean, "Whether the server only checks the patch.")),
+      dryRun: optional(Schema.Boolean, "Whether the server only checks the patch."),
       as,
     },
     "kubectl patch",
@@ -162,18 +161,19 @@ export const OperationSchema = Schema.Union([
       ),
       labelSelector: Schema.optionalKey(Schema.String),
       fieldSelector: Schema.optionalKey(Schema.String),
-      resourceVersion: Schema.optionalKey(
-        described(Schema.String, "Of a read. `versionOf/pods/default/web` means the present version of that object."),
+      resourceVersion: optional(
+        Schema.String,
+        "Of a read. `versionOf/pods/default/web` means the present version of that object.",
       ),
       resourceVersionMatch: Schema.optionalKey(Schema.Literals(["Exact", "NotOlderThan"])),
       limit: Schema.optionalKey(integer(0, 1_000_000)),
       allowWatchBookmarks: Schema.optionalKey(Schema.Boolean),
       sendInitialEvents: Schema.optionalKey(Schema.Boolean),
       timeoutSeconds: Schema.optionalKey(integer(0, 1_000_000)),
-      object: Schema.optionalKey(described(ManifestSchema, "The body of a create or an update.")),
+      object: optional(ManifestSchema, "The body of a create or an update."),
       type: Schema.optionalKey(Schema.Literals(["merge", "strategic", "json", "apply"])),
       patch: Schema.optionalKey(Schema.Union([ManifestSchema, Schema.Array(ManifestSchema)])),
-      options: Schema.optionalKey(described(ManifestSchema, "The DeleteOptions of a deletion.")),
+      options: optional(ManifestSchema, "The DeleteOptions of a deletion."),
       dryRun: Schema.optionalKey(Schema.Boolean),
       fieldManager: Schema.optionalKey(Schema.NonEmptyString),
       fieldValidation: Schema.optionalKey(Schema.Literals(["Ignore", "Warn", "Strict"])),

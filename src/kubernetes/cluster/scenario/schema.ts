@@ -1,5 +1,6 @@
 import * as Schema from "effect/Schema";
 import { decode, described, integer, Milliseconds, withDefault } from "../../../engine/harness/suite/schema.ts";
+import { optional } from "../../../engine/simulator/schema.ts";
 import { SettingsSchema } from "./settings.ts";
 
 /** An object as in a manifest. The simulated API server checks its content. */
@@ -37,8 +38,9 @@ const ImageSchema = described(
     stopsAfterMs: withDefault(Milliseconds, 100, "How long it takes to stop after SIGTERM, in milliseconds."),
     stopsWithError: withDefault(Schema.Boolean, false, "Whether it exits with an error after SIGTERM."),
     closesOnSigterm: withDefault(Schema.Boolean, false, "Whether it refuses new connections after SIGTERM."),
-    closesAfterMs: Schema.optionalKey(
-      described(Milliseconds, "With `closesOnSigterm`, how long after SIGTERM it still accepts them, in milliseconds."),
+    closesAfterMs: optional(
+      Milliseconds,
+      "With `closesOnSigterm`, how long after SIGTERM it still accepts them, in milliseconds.",
     ),
     postStartMs: withDefault(
       Milliseconds,
@@ -90,21 +92,17 @@ const NodeSchema = Schema.Struct({
   cpu: Schema.optionalKey(Cpu),
   memory: Schema.optionalKey(Memory),
   pods: Schema.optionalKey(PodCount),
-  zone: Schema.optionalKey(described(Schema.String, "The value of both the current and the beta zone label.")),
+  zone: optional(Schema.String, "The value of both the current and the beta zone label."),
   runtime: Schema.optionalKey(RuntimeSchema),
-  labels: Schema.optionalKey(
-    described(
-      Schema.Record(Schema.String, Schema.String),
-      "Labels that add to or replace the default ones, which include the beta labels of the zone and the region.",
-    ),
+  labels: optional(
+    Schema.Record(Schema.String, Schema.String),
+    "Labels that add to or replace the default ones, which include the beta labels of the zone and the region.",
   ),
-  resources: Schema.optionalKey(
-    described(
-      Schema.Record(Schema.String, Schema.Union([Schema.String, Schema.Finite])),
-      "Extended resources, such as `example.com/gpu: 1`.",
-    ),
+  resources: optional(
+    Schema.Record(Schema.String, Schema.Union([Schema.String, Schema.Finite])),
+    "Extended resources, such as `example.com/gpu: 1`.",
   ),
-  taints: Schema.optionalKey(described(Schema.Array(TaintSchema), "The taints with which the node registers.")),
+  taints: optional(Schema.Array(TaintSchema), "The taints with which the node registers."),
 });
 
 /**
@@ -129,8 +127,9 @@ export const SystemSchema = Schema.Struct({
   etcdMembers: withDefault(integer(0, 5), 0, "The number of members of an external store; 0: one per master."),
   zones: withDefault(integer(1, 10), 1, "The number of zones (zone-1, …). Nodes are assigned to them in turn."),
   runtime: withDefault(RuntimeSchema, "docker", "The container runtime of the nodes."),
-  kubernetesVersion: Schema.optionalKey(
-    described(Schema.String, "The version that nodes report, such as v1.36.3. Left out: they report none."),
+  kubernetesVersion: optional(
+    Schema.String,
+    "The version that nodes report, such as v1.36.3. Left out: they report none.",
   ),
   liveRestore: withDefault(
     Schema.Boolean,
