@@ -6,6 +6,7 @@ import { type PodInfo, podInfoOf } from "../../../models/scheduler/framework/pod
 import type { Candidate } from "../../../models/scheduler/framework/preemption.ts";
 import type { Profile } from "../../../models/scheduler/framework/profile.ts";
 import { type Snapshot, snapshotOf, withoutPod, withPod } from "../../../models/scheduler/framework/snapshot.ts";
+import { displayNameOf } from "../cluster/driver/names.ts";
 import { applyAdmission, objectsOfKind } from "./admission.ts";
 
 export interface Placement {
@@ -50,14 +51,10 @@ export function placePods(given: readonly KubeObject[], profiles: readonly Profi
   return {
     placements:
       placed.length > 0
-        ? placeLazily(placed, (pod) => cluster.placeAgain(pod, profileOf(pod.pod)!))
-        : placeLazily(queueOf(waiting), (pod) => cluster.place(pod, profileOf(pod.pod)!)),
+        ? Iterator.from(placed).map((pod) => cluster.placeAgain(pod, profileOf(pod.pod)!))
+        : Iterator.from(queueOf(waiting)).map((pod) => cluster.place(pod, profileOf(pod.pod)!)),
     foreign: waiting.filter((pod) => profileOf(pod) === undefined),
   };
-}
-
-function* placeLazily(queue: readonly PodInfo[], place: (pod: PodInfo) => Placement): Iterable<Placement> {
-  for (const pod of queue) yield place(pod);
 }
 
 /**
@@ -77,8 +74,8 @@ class Cluster {
     const listers = listersOf(objects);
     this.#listers = {
       ...listers,
-      claims: this.#withWritten("PersistentVolumeClaim", listers.claims),
-      volumes: this.#withWritten("PersistentVolume", listers.volumes),
+      claims: this.#withWritten(listers.claims),
+      volumes: this.#withWritten(listers.volumes),
     };
   }
 
@@ -113,22 +110,18 @@ class Cluster {
     for (const plugin of profile.reserves) {
       const state = result.preFiltered!.filters.find((filter) => filter.plugin.name === plugin.name)?.state ?? null;
       for (const object of plugin.reserve!(state, cycle, result.node).writes)
-        this.#written.set(keyOfObject(object.kind, object), object);
+        this.#written.set(displayNameOf(object), object);
     }
     this.#snapshot = withPod(this.#snapshot, pod, result.node.name);
     return result;
   }
 
-  #withWritten<O extends KubeObject>(kind: string, lister: Lister<O>): Lister<O> {
+  #withWritten<O extends KubeObject>(lister: Lister<O>): Lister<O> {
     const now = (object: O | null): O | null =>
-      object === null ? null : ((this.#written.get(keyOfObject(kind, object)) as O | undefined) ?? object);
+      object === null ? null : ((this.#written.get(displayNameOf(object)) as O | undefined) ?? object);
     return {
       get: (namespace, name) => now(lister.get(namespace, name)),
       list: (namespace) => lister.list(namespace).map((object) => now(object)!),
     };
   }
-}
-
-function keyOfObject(kind: string, { metadata }: KubeObject): string {
-  return `${kind}/${metadata.namespace ?? ""}/${metadata.name}`;
 }

@@ -88,54 +88,36 @@ function statusResult(status: Status | null): StatusResult {
 }
 
 function nodeResults({ result }: Placement): Readonly<Record<string, NodeResult>> {
-  const { preFiltered, filtered, snapshot } = result!;
+  const { preFiltered, filtered, scored, answers, snapshot } = result!;
   const results: Record<string, NodeResult> = {};
-  const add = (info: NodeInfo, status: Status | null, plugin: string | null, scores: ScoresOf | null) => {
-    const answers = filterAnswers(result!, info);
-    const scored = scores?.(info) ?? null;
+  const places = new Map(filtered?.feasible.map(({ name }, i) => [name, i]));
+  const add = (info: NodeInfo, status: Status | null, plugin: string | null, place?: number) => {
+    const filters = answers?.map((one) => [one.plugin, statusResult(one.statuses[info.slot]!)]);
     results[info.name] = {
       ...statusResult(status),
       plugin,
-      ...(answers !== null && { filters: answers }),
-      scores: scored?.scores ?? null,
-      total: scored?.total ?? null,
+      ...(filters !== undefined && { filters: Object.fromEntries(filters) }),
+      ...(place === undefined || scored === null ? { scores: null, total: null } : scoresAt(scored, place)),
     };
   };
   const refused = preFiltered?.status ?? null;
   const rejections = new Map(filtered?.rejections.map((one) => [one.info.name, one]) ?? []);
-  const scores = scoresOf(result!);
-  const feasible = new Set(filtered?.feasible.map(({ name }) => name) ?? []);
+
   for (const info of nodesOf(snapshot)) {
     const rejection = rejections.get(info.name);
-    if (refused !== null) add(info, refused, preFiltered!.plugin, null);
-    else if (rejection !== undefined) add(info, rejection.status, rejection.plugin, null);
-    else if (feasible.has(info.name)) add(info, null, null, scores);
-    else if (filtered?.absent != null) add(info, filtered.absent, preFiltered!.narrowedBy.join(", "), null);
+    if (refused !== null) add(info, refused, preFiltered!.plugin);
+    else if (rejection !== undefined) add(info, rejection.status, rejection.plugin);
+    else if (places.has(info.name)) add(info, null, null, places.get(info.name));
+    else if (filtered?.absent != null) add(info, filtered.absent, preFiltered!.narrowedBy.join(", "));
   }
   return results;
 }
 
-type ScoresOf = (info: NodeInfo) => { readonly scores: Readonly<Record<string, ScoreResult>>; readonly total: number };
-
-function scoresOf({ filtered, scored }: NonNullable<Placement["result"]>): ScoresOf | null {
-  if (scored === null || filtered === null) return null;
-  const places = new Map(filtered.feasible.map(({ name }, i) => [name, i]));
-  return ({ name }) => {
-    const i = places.get(name)!;
-    const scores = Object.fromEntries(
-      scored.plugins.map(({ plugin, raw, normalised, weight }) => [
-        plugin,
-        { raw: raw[i]!, normalised: normalised[i]!, weight },
-      ]),
-    );
-    return { scores, total: scored.totals[i]! };
-  };
-}
-
-function filterAnswers(
-  { answers }: NonNullable<Placement["result"]>,
-  { slot }: NodeInfo,
-): Readonly<Record<string, StatusResult>> | null {
-  if (answers === null) return null;
-  return Object.fromEntries(answers.map(({ plugin, statuses }) => [plugin, statusResult(statuses[slot]!)]));
+/** Returns the scores of the node at index `i` among the feasible ones. */
+function scoresAt({ plugins, totals }: NonNullable<NonNullable<Placement["result"]>["scored"]>, i: number) {
+  const scores = plugins.map(({ plugin, raw, normalised, weight }): [string, ScoreResult] => [
+    plugin,
+    { raw: raw[i]!, normalised: normalised[i]!, weight },
+  ]);
+  return { scores: Object.fromEntries(scores), total: totals[i]! };
 }

@@ -3,6 +3,7 @@ import { daemonTolerations, fitnessOf, pinnedTo } from "../../../models/controll
 import { jobPod } from "../../../models/controllers/job/pods.ts";
 import { podFromTemplate } from "../../../models/controllers/shared/pod-control.ts";
 import { claimsOf, newPod } from "../../../models/controllers/statefulset/identity.ts";
+import { isConditionTrue } from "../../../models/machinery/conditions.ts";
 import type {
   DaemonSet,
   Deployment,
@@ -14,7 +15,7 @@ import type {
   ReplicaSet,
   StatefulSet,
 } from "../../../models/machinery/kinds/index.ts";
-import { controllerOf } from "../../../models/machinery/meta.ts";
+import { controllerOf, withMeta } from "../../../models/machinery/meta.ts";
 import { resourceOfKind } from "../../../models/machinery/resources.ts";
 import { UsageError } from "../../runner/files/usage-error.ts";
 import { storageClass } from "../cluster/manifests/index.ts";
@@ -62,8 +63,7 @@ function ownersOfPods(objects: readonly KubeObject[]): ReadonlySet<string> {
 }
 
 function withUid(object: KubeObject): KubeObject {
-  const { metadata } = object;
-  return { ...object, metadata: { ...metadata, uid: metadata.uid ?? keyOf(object.kind, metadata) } } as KubeObject;
+  return withMeta(object, { uid: object.metadata.uid ?? keyOf(object.kind, object.metadata) });
 }
 
 function objectsCreatedFor(workload: KubeObject, nodes: readonly Node[]): readonly KubeObject[] {
@@ -92,9 +92,7 @@ function objectsCreatedFor(workload: KubeObject, nodes: readonly Node[]): readon
     case "Job": {
       const job = workload as Job;
       const { parallelism = 1, completions = parallelism, suspend, completionMode } = job.spec;
-      const isOver = (job.status?.conditions ?? []).some(
-        ({ type, status }) => (type === "Complete" || type === "Failed") && status === "True",
-      );
+      const isOver = ["Complete", "Failed"].some((type) => isConditionTrue(job.status?.conditions, type));
       const count = isOver || suspend === true ? 0 : Math.min(parallelism, completions);
       return numbered(count).map((i) => withNumberedName(jobPod(job, completionMode === "Indexed" ? i : null), i));
     }
