@@ -14,16 +14,12 @@ import {
 } from "../cluster/driver/status-history.ts";
 import { storedObjects } from "../cluster/system/objects.ts";
 
-/** The objects that a cluster administrator looks at first: nodes, pods, Services and EndpointSlices. */
-export interface ClusterObjects {
+/** The API objects after an event, together with the nodes and pods that are actually running at that time. */
+export interface ClusterSnapshot {
   readonly nodes: readonly Node[];
   readonly pods: readonly Pod[];
   readonly services: readonly Service[];
   readonly slices: readonly EndpointSlice[];
-}
-
-/** The API objects after an event, together with the nodes and pods that are actually running at that time. */
-export interface ClusterSnapshot extends ClusterObjects {
   /** The nodes that are up. Without simulated runtimes, all nodes and pods count as running. */
   readonly up: ReadonlySet<string>;
   /** The UIDs of the pods whose programs run. */
@@ -176,10 +172,6 @@ function requestsIn(recording: Recording): readonly Request[] {
 
 /** The share of answered requests, by service. */
 function answeredIn(requests: readonly Request[]): ReadonlyMap<string, number> {
-  const counts = new Map<string, { all: number; answered: number }>();
-  for (const { service, isAnswered } of requests) {
-    const count = counts.get(service) ?? { all: 0, answered: 0 };
-    counts.set(service, { all: count.all + 1, answered: count.answered + Number(isAnswered) });
-  }
-  return new Map([...counts].map(([service, { all, answered }]) => [service, answered / all]));
+  const byService = [...Map.groupBy(requests, ({ service }) => service)];
+  return new Map(byService.map(([service, all]) => [service, all.filter((one) => one.isAnswered).length / all.length]));
 }

@@ -45,15 +45,11 @@ export class StatusChangeNarrator {
     }
     for (const [uid, { pod }] of this.#pods) if (!pods.has(uid)) tell(nameOf(pod), "is gone", "leaving");
     for (const { namespace, name, share } of services) {
-      const key = `${namespace}/${name}`;
-      const before = this.#services.get(key) ?? 0;
+      const before = this.#services.get(`${namespace}/${name}`) ?? 0;
       if (before === share) continue;
       const part = `answers ${Math.round(share * 100)} % of requests`;
-      tell(
-        `service ${shortened(key)}`,
-        share >= 1 ? "answers" : share > 0 ? part : "gives no answer",
-        toneOfShare(share),
-      );
+      const what = share >= 1 ? "answers" : share > 0 ? part : "gives no answer";
+      tell(`service ${nameOf({ namespace, name })}`, what, toneOfShare(share));
     }
     this.#pods = pods;
     this.#nodes = new Map(nodes.map((node) => [node.name, node]));
@@ -71,10 +67,6 @@ function changeOf(before: Known | null, { pod, node }: Known): string | null {
   return status === pod.status ? `${pod.ready} ready` : `${pod.status}, ${pod.ready} ready`;
 }
 
-function nameOf({ namespace, name }: PodSummary): string {
-  return shortened(`${namespace}/${name}`);
-}
-
-function shortened(key: string): string {
-  return key.replace(/^default\//, "");
+function nameOf({ namespace, name }: Pick<PodSummary, "namespace" | "name">): string {
+  return namespace === "default" ? name : `${namespace}/${name}`;
 }

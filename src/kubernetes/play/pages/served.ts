@@ -1,3 +1,4 @@
+import { text as readText } from "node:stream/consumers";
 import { BoundedMap } from "../../../engine/simulator/bounded-map.ts";
 import type { ServedCluster } from "../../serve/cluster.ts";
 import type { FaultController } from "../../serve/control/control.ts";
@@ -32,21 +33,9 @@ export function pageListener(cluster: ServedCluster, control: FaultController): 
       page.then((html) => send(200, "text/html", html), fail);
       return;
     }
-    let body = "";
-    request.setEncoding("utf8");
-    request.on("data", (text: string) => {
-      body += text;
-    });
-    request.on("end", () => {
-      try {
-        send(
-          200,
-          "application/json",
-          JSON.stringify(pageNamed(request.url ?? "").handle(JSON.parse(body) as PageRequest)),
-        );
-      } catch (error) {
-        fail(error);
-      }
-    });
+    readText(request)
+      .then((body) => pageNamed(request.url ?? "").handle(JSON.parse(body) as PageRequest))
+      .then((update) => send(200, "application/json", JSON.stringify(update)))
+      .catch(fail);
   };
 }
