@@ -1,6 +1,5 @@
 import type { ApiServerState, CacheEvent } from "../../../models/apiserver/types.ts";
 import { at } from "../../../models/kernel/index.ts";
-import type { ApiRequest } from "../../../models/machinery/api.ts";
 
 /** The API group of the objects with which clients inject faults and control time. */
 export const CONTROL_API_GROUP = "seatrial.io";
@@ -11,10 +10,6 @@ const NOISY_RESOURCES: readonly string[] = ["leases", "events"];
 /** Returns whether changes to a resource matter to clients, rather than only to the cluster's own components. */
 export function isClientVisible(resource: string): boolean {
   return !NOISY_RESOURCES.includes(resource) && !resource.endsWith(`.${CONTROL_API_GROUP}`);
-}
-
-export function isWriteRequest({ verb }: ApiRequest): boolean {
-  return verb !== "get" && verb !== "list";
 }
 
 /** Returns whether a step of an API server has made a change that matters to clients. */
@@ -32,8 +27,23 @@ export function hasActivity(before: ApiServerState, after: ApiServerState): bool
   return false;
 }
 
+/** Reads the changes in the steps of API servers. Several servers report the same change, but it is read only once. */
+export class ChangeReader {
+  #revision = 0;
+
+  /** Yields the changes that a step reveals for the first time, the oldest of each resource first. */
+  *read(before: ApiServerState, after: ApiServerState): Generator<readonly [resource: string, CacheEvent]> {
+    const from = Math.max(this.#revision, before.reflector.revision);
+    if (after.reflector.revision <= from) return;
+    this.#revision = after.reflector.revision;
+    for (const [i, cache] of after.caches.entries())
+      if (cache !== before.caches[i])
+        for (const event of [...changesAfter(from, cache)].reverse()) yield [cache.resource, event];
+  }
+}
+
 /** Yields the events of a watch cache that are newer than `revision`, the newest first. */
-export function* changesAfter(revision: number, { ring, ringStart }: ApiServerState["caches"][number]) {
+function* changesAfter(revision: number, { ring, ringStart }: ApiServerState["caches"][number]) {
   for (let last = ring.length - 1; last >= ringStart; last--) {
     const event = at(ring, last)!;
     if (event.revision <= revision) return;

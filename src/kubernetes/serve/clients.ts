@@ -1,15 +1,20 @@
-import type {
-  DiskFormat,
-  Effect,
-  Input,
-  Machine,
-  MachineTypes,
-  OrderedMap,
-  ProcessId,
-  RequestId,
-  Step,
+import {
+  type ClockReading,
+  type DiskFormat,
+  emptyOrderedMap,
+  type Input,
+  type Machine,
+  type MachineTypes,
+  mapDelete,
+  mapEntries,
+  mapGet,
+  mapSet,
+  type OrderedMap,
+  type ProcessId,
+  type RequestId,
+  type Step,
+  StepEffects,
 } from "../../../models/kernel/index.ts";
-import { emptyOrderedMap, mapDelete, mapEntries, mapGet, mapSet } from "../../../models/kernel/index.ts";
 import type {
   ApiMessage,
   ApiRequest,
@@ -128,30 +133,23 @@ export const clientsMachine: Machine<ClientsTypes> = {
     };
     return { state, effects: [] };
   },
-  step(state, input) {
-    const turn = new ClientsTurn(state);
-    turn.take(input);
-    return turn.done();
-  },
+  step: (state, input) => new ClientsTurn(input, state).take(input),
   disk: { empty: null, write: () => null, pieces: () => [] } satisfies DiskFormat<ClientsTypes>,
 };
 
-class ClientsTurn {
+class ClientsTurn extends StepEffects<ClientsTypes> {
   #state: ClientsState;
-  readonly #effects: Effect<ClientsTypes>[] = [];
 
-  constructor(state: ClientsState) {
+  constructor(clock: ClockReading, state: ClientsState) {
+    super(clock);
     this.#state = state;
   }
 
-  done(): Step<ClientsTypes> {
-    return { state: this.#state, effects: this.#effects };
-  }
-
-  take(input: Input<ClientsTypes>): void {
+  take(input: Input<ClientsTypes>): Step<ClientsTypes> {
     if (input.kind === "request") this.#request(input.id, input.body);
     else if (input.kind === "receive") this.#receive(input.from, input.message);
     else this.#ping();
+    return { state: this.#state, effects: this.effects };
   }
 
   #request(id: RequestId, body: ClientRequest): void {
@@ -166,11 +164,11 @@ class ClientsTurn {
         const waiting = mapGet(this.#state.waiting, body.id);
         if (waiting === undefined) return;
         this.#forget(body.id);
-        if (waiting.kind === "watch") this.#send(waiting.server, { kind: "apiWatchStop", watchId: body.id });
+        if (waiting.kind === "watch") this.send(waiting.server, { kind: "apiWatchStop", watchId: body.id });
         return;
       }
       case "reviewed":
-        this.#send(body.server, { kind: "apiReviewed", id: body.id, flight: body.flight, outcome: body.outcome });
+        this.send(body.server, { kind: "apiReviewed", id: body.id, flight: body.flight, outcome: body.outcome });
         return;
       case "checkpoint":
         return;
@@ -182,12 +180,12 @@ class ClientsTurn {
     this.#try(id, { kind, connection, server: this.#serverOf(connection), refusals: 0, message });
     if (this.#state.isPinging) return;
     this.#state = { ...this.#state, isPinging: true, silent: [] };
-    this.#effects.push({ kind: "setTimer", name: PING, minUs: PING_US, maxUs: PING_US });
+    this.setTimer(PING, PING_US);
   }
 
   #try(id: RequestId, waiting: Waiting): void {
     this.#state = { ...this.#state, waiting: mapSet(this.#state.waiting, id, waiting) };
-    this.#send(waiting.server, waiting.message);
+    this.send(waiting.server, waiting.message);
   }
 
   #serverOf(connection: string): ProcessId {
@@ -206,14 +204,14 @@ class ClientsTurn {
         return;
       case "apiWatchEvents":
         if (mapGet(this.#state.waiting, message.watchId) !== undefined)
-          this.#reply(message.watchId, { kind: "events", events: message.events });
+          this.reply(message.watchId, { kind: "events", events: message.events });
         return;
       case "apiWatchEnd":
         this.#end(message.watchId, { kind: "end", status: message.status });
         return;
       case "apiReview": {
         const { id, flight, call, review } = message;
-        this.#reply(id, { kind: "review", server: from, flight, call, review });
+        this.reply(id, { kind: "review", server: from, flight, call, review });
         return;
       }
       case "apiPong":
@@ -255,25 +253,17 @@ class ClientsTurn {
     for (const server of this.#state.silent) this.#lose(server);
     const asked = new Set(mapEntries(this.#state.waiting).map(([, { server }]) => server));
     this.#state = { ...this.#state, silent: [...asked], isPinging: asked.size > 0 };
-    for (const server of asked) this.#send(server, { kind: "apiPing", watchId: "" });
-    if (asked.size > 0) this.#effects.push({ kind: "setTimer", name: PING, minUs: PING_US, maxUs: PING_US });
+    for (const server of asked) this.send(server, { kind: "apiPing", watchId: "" });
+    if (asked.size > 0) this.setTimer(PING, PING_US);
   }
 
   #end(id: RequestId, response: ClientResponse): void {
     if (mapGet(this.#state.waiting, id) === undefined) return;
     this.#forget(id);
-    this.#reply(id, response);
+    this.reply(id, response);
   }
 
   #forget(id: RequestId): void {
     this.#state = { ...this.#state, waiting: mapDelete(this.#state.waiting, id) };
-  }
-
-  #reply(id: RequestId, response: ClientResponse): void {
-    this.#effects.push({ kind: "reply", id, response });
-  }
-
-  #send(to: ProcessId, message: ApiMessage): void {
-    this.#effects.push({ kind: "send", to, message });
   }
 }

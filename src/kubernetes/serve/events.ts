@@ -6,7 +6,7 @@ import type { Event, Job, KubeObject, Node, Pod, ReplicaSet, Time } from "../../
 import { controllerOf } from "../../../models/machinery/meta.ts";
 import { isAlreadyExists, isNamespaceTerminating } from "../../../models/machinery/status.ts";
 import { isNodeReady } from "../cluster/driver/nodes.ts";
-import { changesAfter } from "./changes.ts";
+import { ChangeReader } from "./changes.ts";
 
 /** The user name under which the controllers make their requests. */
 export const MANAGER = "system:kube-controller-manager";
@@ -36,11 +36,7 @@ const REPORTERS: Readonly<Record<string, (now: KubeObject, before: KubeObject | 
  * them out, because nothing depends on them.
  */
 export class EventWriter {
-  /**
-   * The last revision that has been processed. It avoids duplicates, because several API servers report the same
-   * changes.
-   */
-  #revision = 0;
+  readonly #changes = new ChangeReader();
   #events = 0;
   /** The pods that controllers are creating, by the id of the request. */
   readonly #creations = new Map<string, { readonly namespace: string; readonly pod: KubeObject }>();
@@ -48,17 +44,10 @@ export class EventWriter {
 
   /** Returns the Events for the changes that one step of an API server reveals. */
   about(before: ApiServerState, after: ApiServerState, time: Time): readonly Event[] {
-    const from = Math.max(this.#revision, before.reflector.revision);
-    if (after.reflector.revision <= from) return [];
-    this.#revision = after.reflector.revision;
     const events: Event[] = [];
-    for (let i = 0; i < after.caches.length; i++) {
-      const cache = after.caches[i]!;
-      const tell = cache === before.caches[i] ? undefined : REPORTERS[cache.resource];
-      if (tell === undefined) continue;
-      for (const { type, object, old } of [...changesAfter(from, cache)].reverse())
-        if (type !== "deleted") for (const report of tell(object, old)) events.push(this.#eventOf(report, time));
-    }
+    for (const [resource, { type, object, old }] of this.#changes.read(before, after))
+      if (type !== "deleted")
+        for (const report of REPORTERS[resource]?.(object, old) ?? []) events.push(this.#eventOf(report, time));
     return events;
   }
 

@@ -6,7 +6,6 @@ import { NOT_READY_TAINT } from "../../../models/machinery/well-known.ts";
 import { displayNameOf } from "../cluster/driver/names.ts";
 import { isNodeReady } from "../cluster/driver/nodes.ts";
 import { prerequisitesOf, storageClass } from "../cluster/manifests/index.ts";
-import type { ManifestSpec } from "../cluster/scenario/schema.ts";
 import { inInstallOrder } from "../cluster/scenario/user-manifests.ts";
 import { ServedCluster } from "./cluster.ts";
 import { controlCrds } from "./control/definitions.ts";
@@ -41,7 +40,7 @@ export function startServedCluster(
   const unique = new Map([...surroundings, ...objects].map((object) => [identityOf(object), object]));
   cluster.hasEvents = true;
   for (const definition of controlCrds()) createObject(cluster, definition);
-  const refusals = inOrder([...unique.values()]).flatMap((object) => createObject(cluster, object, objects));
+  const refusals = inInstallOrder([...unique.values()]).flatMap((object) => createObject(cluster, object, objects));
   return Object.assign(cluster, { refusals });
 }
 
@@ -60,10 +59,6 @@ function isReady(cluster: ServedCluster, { nodes: nodesWanted, config }: ServedS
 
 function identityOf({ apiVersion, kind, metadata: { namespace = "", name } }: KubeObject): string {
   return `${apiVersion} ${kind} ${namespace}/${name}`;
-}
-
-function inOrder(objects: readonly KubeObject[]): readonly KubeObject[] {
-  return inInstallOrder(objects as unknown as readonly ManifestSpec[]) as unknown as readonly KubeObject[];
 }
 
 /**

@@ -2,10 +2,12 @@ import type { ApiServerState, CacheEvent } from "../../../models/apiserver/types
 import { secondsTolerated } from "../../../models/controllers/taint-eviction/tolerations.ts";
 import type { Micros } from "../../../models/kernel/index.ts";
 import type { ApiRequest } from "../../../models/machinery/api.ts";
-import type { Container, KubeObject, Node, Pod, Probe } from "../../../models/machinery/kinds/index.ts";
+import type { KubeObject, Node, Pod } from "../../../models/machinery/kinds/index.ts";
+import { isPodTerminal } from "../../../models/machinery/pods.ts";
 import { wallOf } from "../../../models/machinery/time.ts";
 import { isNodeReady } from "../cluster/driver/nodes.ts";
-import { changesAfter, isHeartbeat } from "./changes.ts";
+import { probeSecondsOf } from "../cluster/driver/workloads.ts";
+import { ChangeReader, isHeartbeat } from "./changes.ts";
 import type { ServedCluster } from "./cluster.ts";
 
 const SECOND_US = 1_000_000;
@@ -76,11 +78,7 @@ export class SkippableWaits {
   #deletions: readonly { readonly namespace: string; readonly name: string; readonly atUs: Micros }[] = [];
   /** The pods that clients have deleted, and whose containers still run. */
   readonly #deleted = new Map<string, Pod>();
-  /**
-   * The last revision that has been processed. It avoids duplicates, because several API servers report the same
-   * changes.
-   */
-  #revision = 0;
+  readonly #changes = new ChangeReader();
 
   constructor(cluster: ServedCluster) {
     this.#cluster = cluster;
@@ -89,16 +87,9 @@ export class SkippableWaits {
 
   /** Processes the changes in one step of an API server. Returns whether a pod, a node or a namespace has changed. */
   observe(before: ApiServerState, after: ApiServerState): boolean {
-    const from = Math.max(this.#revision, before.reflector.revision);
-    if (after.reflector.revision <= from) return false;
-    this.#revision = after.reflector.revision;
     let hasChanged = false;
-    for (let i = 0; i < after.caches.length; i++) {
-      const cache = after.caches[i]!;
-      if (cache === before.caches[i]) continue;
-      for (const event of [...changesAfter(from, cache)].reverse())
-        if (this.#take(cache.resource, event)) hasChanged = true;
-    }
+    for (const [resource, event] of this.#changes.read(before, after))
+      if (this.#take(resource, event)) hasChanged = true;
     if (hasChanged) this.changedAtUs = this.#cluster.clockUs();
     return hasChanged;
   }
@@ -222,7 +213,7 @@ export class SkippableWaits {
     const isFailing = all.some(
       ({ restartCount, state }) => restartCount > 0 || !STARTING.includes(state?.waiting?.reason ?? STARTING[0]!),
     );
-    if (isFailing || status.phase === "Succeeded" || status.phase === "Failed") return null;
+    if (isFailing || isPodTerminal(pod)) return null;
     const unready = new Set(all.filter(({ ready, state }) => !ready && state?.running).map(({ name }) => name));
     if (unready.size > 0) {
       // An init container has no probes, and runs for as long as it says.
@@ -278,13 +269,4 @@ export class SkippableWaits {
 
 function hasRunningContainer({ status }: Pod): boolean {
   return status?.containerStatuses?.some(({ state }) => state?.running !== undefined) === true;
-}
-
-/** How long a container that is healthy may need to pass its probes. */
-function probeSecondsOf({ startupProbe, readinessProbe }: Container): number {
-  const secondsOf = (probe: Probe | undefined) =>
-    probe === undefined
-      ? 0
-      : (probe.initialDelaySeconds ?? 0) + (probe.periodSeconds ?? 10) * ((probe.successThreshold ?? 1) + 1);
-  return secondsOf(startupProbe) + secondsOf(readinessProbe);
 }

@@ -76,8 +76,7 @@ export class ClientWatches {
         open.watcher.events(events);
         return true;
       }
-      if (!this.#late.has(id)) this.#late.set(id, []);
-      this.#late.get(id)!.push({ sentUs: nowUs, events });
+      this.#late.getOrInsert(id, []).push({ sentUs: nowUs, events });
       open.delayed?.(events.filter(({ type }) => type !== "BOOKMARK").length);
       return false;
     }

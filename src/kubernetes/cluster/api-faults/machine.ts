@@ -150,7 +150,7 @@ class FaultTurn extends Turn {
     if (running === undefined || running.phase === "over") return;
     const { name, stale, held, blind } = running;
     this.#change(name, { phase: "over", stale: null, held: [], blind: [] });
-    for (const suffix of ["", " gap"]) this.effects.push({ kind: "cancelTimer", name: TIMER + name + suffix });
+    for (const suffix of ["", " gap"]) this.cancelTimer(TIMER + name + suffix);
     for (const { client, message } of held) {
       const resourceVersion = String(stale!.reflector.revision);
       this.receive(client, { ...message, request: { ...message.request, resourceVersion, sendInitialEvents: false } });

@@ -15,6 +15,10 @@ export function concerns(wanted: string | undefined, resource: string): boolean 
   return wanted === undefined ? !resource.endsWith(CONTROL_SUFFIX) : wanted === resource;
 }
 
+export function isWriteRequest({ verb }: ApiRequest): boolean {
+  return verb !== "get" && verb !== "list";
+}
+
 /** Whether a request names a resource version in its object, patch or preconditions, so that it can conflict. */
 export function isConditional(request: ApiRequest): boolean {
   if (request.verb === "delete") return Boolean(request.options.preconditions?.resourceVersion);

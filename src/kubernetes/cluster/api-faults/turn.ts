@@ -1,5 +1,12 @@
 import type { ApiServerState, ApiServerTypes } from "../../../../models/apiserver/types.ts";
-import type { ClockReading, Effect, Input, Machine, Micros, ProcessId } from "../../../../models/kernel/index.ts";
+import {
+  type ClockReading,
+  type Effect,
+  type Input,
+  type Machine,
+  type ProcessId,
+  StepEffects,
+} from "../../../../models/kernel/index.ts";
 import type { ApiMessage, ApiWatchRequest } from "../../../../models/machinery/api.ts";
 import { beginsWithState } from "./requests.ts";
 
@@ -13,37 +20,27 @@ export function isInitialState(message: Message<"apiWatchEvents" | "apiWatchEnd"
 
 /**
  * Handles one input of an API server that is wrapped for fault injection. The wrapped server may take several steps for
- * that input, and this class collects the resulting state and effects.
+ * that input, and this class collects the resulting state and effects. A message that is sent in the server's name,
+ * with `send`, does not pass through {@link carryOut}.
  */
-export abstract class Turn {
-  readonly effects: Effect<ApiServerTypes>[] = [];
+export abstract class Turn extends StepEffects<ApiServerTypes> {
   state: ApiServerState;
   protected readonly server: Machine<ApiServerTypes>;
-  readonly #clock: ClockReading;
 
-  constructor(server: Machine<ApiServerTypes>, state: ApiServerState, { now, wall }: ClockReading) {
+  constructor(server: Machine<ApiServerTypes>, state: ApiServerState, clock: ClockReading) {
+    super(clock);
     this.server = server;
     this.state = state;
-    this.#clock = { now, wall };
   }
 
   receive(from: ProcessId, message: ApiMessage): void {
-    this.step({ kind: "receive", from, message, ...this.#clock });
+    this.step({ kind: "receive", from, message, now: this.now, wall: this.wall });
   }
 
   step(input: Input<ApiServerTypes>): void {
     const { state, effects } = this.server.step(this.state, input);
     this.state = state;
     this.carryOut(effects);
-  }
-
-  /** Sends a message in the server's name. It does not pass through {@link carryOut}. */
-  send(to: ProcessId, message: ApiMessage): void {
-    this.effects.push({ kind: "send", to, message });
-  }
-
-  setTimer(name: string, us: Micros): void {
-    this.effects.push({ kind: "setTimer", name, minUs: us, maxUs: us });
   }
 
   /** Adds the effects of one step of the wrapped server to {@link effects}, except those that a fault withholds. */

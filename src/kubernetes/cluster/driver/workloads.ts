@@ -1,5 +1,6 @@
 import { findCondition, isConditionTrue } from "../../../../models/machinery/conditions.ts";
 import type {
+  Container,
   DaemonSet,
   Deployment,
   Job,
@@ -9,6 +10,7 @@ import type {
   Service,
 } from "../../../../models/machinery/kinds/index.ts";
 import { controllerOf } from "../../../../models/machinery/meta.ts";
+import { sumBy } from "../../../engine/simulator/collections.ts";
 import { desiredPodCount } from "../manifests/index.ts";
 import { attachedDisks, diskOnOtherNode } from "./disks.ts";
 import type { ObjectName } from "./names.ts";
@@ -30,12 +32,8 @@ export function podsByWorkload(
   const byName = new Map<string, Pod[]>();
   for (const pod of pods) {
     const owner = ownerOf(pod);
-    for (const name of [displayName({ ...objectNameOf(pod), kind: "Pod" }), owner, aboveSets.get(owner ?? "")]) {
-      if (name === null || name === undefined) continue;
-      const known = byName.get(name);
-      if (known === undefined) byName.set(name, [pod]);
-      else known.push(pod);
-    }
+    for (const name of [displayName({ ...objectNameOf(pod), kind: "Pod" }), owner, aboveSets.get(owner ?? "")])
+      if (name !== null && name !== undefined) byName.getOrInsert(name, []).push(pod);
   }
   return byName;
 }
@@ -126,4 +124,12 @@ export function servicesWithPods(cluster: ObjectSource): readonly Service[] {
   return cluster
     .objects<Service>("services")
     .filter(({ spec }) => spec.type !== "ExternalName" && Object.keys(spec.selector ?? {}).length > 0);
+}
+
+/** How long a container that is healthy may need to pass its probes. */
+export function probeSecondsOf({ startupProbe, readinessProbe }: Container): number {
+  return sumBy([startupProbe ?? [], readinessProbe ?? []].flat(), (probe) => {
+    const { initialDelaySeconds = 0, periodSeconds = 10, successThreshold = 1 } = probe;
+    return initialDelaySeconds + (successThreshold + 1) * periodSeconds;
+  });
 }

@@ -28,7 +28,7 @@ export function objectsInFiles({ flags, view }: ParsedCommand): {
       : { ...object, metadata: { ...object.metadata, namespace } },
   );
   return {
-    objects: inInstallOrder(placed.map(withoutSecrets) as never) as unknown as readonly KubeObject[],
+    objects: inInstallOrder(placed.map(withoutSecrets)),
     warnings: formatDiagnostics(warnings)
       .map((line) => `Warning: ${line}`)
       .join("\n"),

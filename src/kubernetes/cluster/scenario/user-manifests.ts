@@ -157,8 +157,8 @@ export function planUserObjects(given: readonly unknown[]): UserObjects {
 }
 
 /** Sorts objects so that those that others refer to come first, such as namespaces and classes. */
-export function inInstallOrder(objects: readonly ManifestSpec[]): readonly ManifestSpec[] {
-  const rank = ({ kind }: ManifestSpec) => {
+export function inInstallOrder<O extends { readonly kind?: unknown }>(objects: readonly O[]): readonly O[] {
+  const rank = ({ kind }: O) => {
     const at = INSTALL_ORDER.indexOf(String(kind));
     return at < 0 ? INSTALL_ORDER.length : at;
   };

@@ -2,8 +2,8 @@ import { type Micros, mapGet, type RequestId } from "../../../../models/kernel/i
 import type { ApiRequest, ApiResponse } from "../../../../models/machinery/api.ts";
 import { patchRequest } from "../../../../models/machinery/client/requests.ts";
 import { isConflict } from "../../../../models/machinery/status.ts";
-import { concerns, isConditional } from "../../cluster/api-faults/requests.ts";
-import { CONTROL_API_GROUP, isWriteRequest } from "../changes.ts";
+import { concerns, isConditional, isWriteRequest } from "../../cluster/api-faults/requests.ts";
+import { CONTROL_API_GROUP } from "../changes.ts";
 import type { ClientsState } from "../clients.ts";
 import type { Interceptor, ServedCluster } from "../cluster.ts";
 import { CLIENTS } from "../system.ts";

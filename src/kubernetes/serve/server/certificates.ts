@@ -1,4 +1,4 @@
-import { KeyObject, randomBytes, webcrypto } from "node:crypto";
+import { KeyObject, randomBytes, webcrypto, X509Certificate } from "node:crypto";
 import { type BaseBlock, BitString, Integer, OctetString, Utf8String } from "asn1js";
 import {
   AttributeTypeAndValue,
@@ -91,8 +91,5 @@ function extension(extnID: string, value: Pick<BaseBlock, "toBER">, critical = f
 }
 
 function pemOf(certificate: Certificate): string {
-  const lines = Buffer.from(certificate.toSchema(true).toBER())
-    .toString("base64")
-    .match(/.{1,64}/g)!;
-  return `-----BEGIN CERTIFICATE-----\n${lines.join("\n")}\n-----END CERTIFICATE-----\n`;
+  return new X509Certificate(Buffer.from(certificate.toSchema(true).toBER())).toString();
 }

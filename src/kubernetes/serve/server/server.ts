@@ -1,7 +1,8 @@
+import { once } from "node:events";
 import type { IncomingMessage } from "node:http";
 import { createServer, type ServerResponse } from "node:http";
 import { createServer as createSecureServer } from "node:https";
-import { createServer as createNetServer, type Server as NetServer, type Socket } from "node:net";
+import { type AddressInfo, createServer as createNetServer, type Server as NetServer, type Socket } from "node:net";
 import { failure, unauthorized } from "../../../../models/machinery/status.ts";
 import { UsageError } from "../../../runner/files/usage-error.ts";
 import type { AuthContext } from "../../cluster/http/auth/context.ts";
@@ -67,12 +68,7 @@ export function apiListener(
       bytes += part.length;
       if (bytes > BODY_BYTES_MAX) request.destroy();
     });
-    let id = ids.get(socket);
-    if (id === undefined) {
-      id = `c${++connections}`;
-      ids.set(socket, id);
-    }
-    headers[CONNECTION_HEADER] = id;
+    headers[CONNECTION_HEADER] = ids.getOrInsertComputed(socket, () => `c${++connections}`);
     api(request, response);
   };
 }
@@ -131,15 +127,12 @@ export class LocalServer {
    * @throws ListenError if the port is taken
    */
   async listen(port: number): Promise<number> {
-    await new Promise<void>((resolve, reject) => {
-      this.#gate.once("error", ({ code, message }: NodeJS.ErrnoException) => {
-        const why = code === "EADDRINUSE" ? "another program uses this port" : message;
-        reject(new ListenError(port, why));
-      });
-      this.#gate.listen(port, "127.0.0.1", resolve);
+    await once(this.#gate.listen(port, "127.0.0.1"), "listening").catch(({ code, message }: NodeJS.ErrnoException) => {
+      throw new ListenError(port, code === "EADDRINUSE" ? "another program uses this port" : message);
     });
-    const address = this.#gate.address();
-    return typeof address === "object" && address !== null ? address.port : port;
+    // The server must survive a connection that it fails to accept.
+    this.#gate.once("error", () => {});
+    return (this.#gate.address() as AddressInfo).port;
   }
 
   close(): void {

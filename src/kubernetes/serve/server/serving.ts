@@ -158,15 +158,8 @@ function systemFor(options: ServedOptions, objects: readonly KubeObject[]): Clus
 }
 
 function loadObjects(paths: readonly string[], warn: (line: string) => void): readonly KubeObject[] {
-  if (paths.length === 0) return [];
-  const {
-    objects,
-    warnings,
-    flaws: errors,
-  } = readManifests(
-    paths.flatMap((path) => loadManifestPath(path)),
-    ignoredInClientManifests,
-  );
+  const files = paths.flatMap((path) => loadManifestPath(path));
+  const { objects, warnings, flaws: errors } = readManifests(files, ignoredInClientManifests);
   for (const line of formatDiagnostics(warnings)) warn(line);
   if (errors.length > 0) throw new UsageError(...formatDiagnostics(errors));
   return objects.map(({ object }) => asDecoded(object));

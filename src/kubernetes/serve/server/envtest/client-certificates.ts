@@ -22,8 +22,7 @@ export class CertificateUsers {
    * token. A request with an invalid certificate is rejected unless it has a token.
    */
   authenticate({ socket, headers }: IncomingMessage): void {
-    if (!this.#tokens.has(socket)) this.#tokens.set(socket, this.#newToken(socket));
-    const token = this.#tokens.get(socket);
+    const token = this.#tokens.getOrInsertComputed(socket, () => this.#newToken(socket));
     if (token && (this.#users.has(token) || headers.authorization === undefined))
       headers.authorization = `Bearer ${token}`;
   }
