@@ -43,9 +43,7 @@ export class LoadBalancers {
 
   /** The endpoints to which the controller of an Ingress sends the requests for a backend. */
   knownEndpoints(ingress: string, backend: string, endpoints: readonly Address[], nowMs: number): readonly Address[] {
-    const key = `${ingress} ${backend}`;
-    const updates = this.#updates.get(key) ?? [{ fromMs: nowMs, endpoints }];
-    this.#updates.set(key, updates);
+    const updates = this.#updates.getOrInsert(`${ingress} ${backend}`, [{ fromMs: nowMs, endpoints }]);
     if (!deepEqual(updates.at(-1)!.endpoints, endpoints))
       updates.push({ fromMs: nowMs + this.#delayMsOf(ingress), endpoints });
     while (updates.length > 1 && updates[1]!.fromMs <= nowMs) updates.shift();

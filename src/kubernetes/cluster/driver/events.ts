@@ -171,6 +171,5 @@ export class NamedFault<T extends MachineTypes = MachineTypes> {
 const NAMED_FAULTS = new WeakMap<object, unknown>();
 
 export function namedFaultsOf<T extends MachineTypes>(world: World<T>): NamedFault<T> {
-  if (!NAMED_FAULTS.has(world)) NAMED_FAULTS.set(world, new NamedFault(world));
-  return NAMED_FAULTS.get(world) as NamedFault<T>;
+  return NAMED_FAULTS.getOrInsertComputed(world, () => new NamedFault(world)) as NamedFault<T>;
 }

@@ -230,13 +230,10 @@ export class Reachability {
   }
 
   #answers({ ip, port, node }: Address): boolean {
-    const key = `${node} ${ip}:${port}`;
-    const known = this.#known.get(key);
-    if (known !== undefined) return known;
-    const runtime = this.#runtimes.get(node);
-    const answers = runtime !== undefined && this.#listensOn(runtime, ip, port);
-    this.#known.set(key, answers);
-    return answers;
+    return this.#known.getOrInsertComputed(`${node} ${ip}:${port}`, () => {
+      const runtime = this.#runtimes.get(node);
+      return runtime !== undefined && this.#listensOn(runtime, ip, port);
+    });
   }
 
   /**

@@ -32,18 +32,14 @@ export interface StatusHistory {
 
 /** Samples the statuses in a cluster repeatedly, and records their changes. */
 export class StatusRecorder {
-  readonly #tracks = new Map<
-    string,
-    { kind: Status["kind"]; name: string; changes: StatusSeries["changes"][number][] }
-  >();
+  readonly #tracks = new Map<string, StatusSeries & { readonly changes: StatusSeries["changes"][number][] }>();
 
   take(atSeconds: number, statuses: readonly Status[]): void {
     const missing = new Set(this.#tracks.keys());
     for (const { kind, name, tone, text } of statuses) {
       const key = `${kind} ${name}`;
       missing.delete(key);
-      const track = this.#tracks.get(key) ?? { kind, name, changes: [] };
-      this.#tracks.set(key, track);
+      const track = this.#tracks.getOrInsert(key, { kind, name, changes: [] });
       const last = track.changes.at(-1);
       if (last?.tone !== tone || last.text !== text) track.changes.push({ atSeconds, tone, text });
     }

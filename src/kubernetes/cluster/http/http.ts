@@ -47,7 +47,7 @@ export function textResponse(status: number, text: string): HttpResponse {
   return { status, headers: { "content-type": "text/plain; charset=utf-8" }, body: text };
 }
 
-const JSON_HEADERS = { "content-type": "application/json", "cache-control": "no-cache, private" };
+export const JSON_HEADERS = { "content-type": "application/json", "cache-control": "no-cache, private" };
 
 /**
  * A status as the answer to a request.

@@ -4,7 +4,6 @@
  */
 import { canonical } from "../../../../models/apiserver/kinds/stored/forms.ts";
 import type { Micros } from "../../../../models/kernel/index.ts";
-import type { UserName } from "../../../../models/machinery/api.ts";
 import type { KubeObject } from "../../../../models/machinery/kinds/index.ts";
 import { badRequest } from "../../../../models/machinery/status.ts";
 import { timeOf } from "../../../../models/machinery/time.ts";
@@ -29,17 +28,16 @@ const SYSTEM_FIELDS = ["uid", "creationTimestamp", "selfLink", "deletionTimestam
 /**
  * Returns the response to an authentication or authorisation review, or null if `kind` is not a review.
  *
- * @param from the user who sent the review
+ * @param caller the user who sent the review
  * @param namespace the namespace in the request's path
  * @throws StatusError if the review is not valid
  */
 export function answerAuthReview(
   kind: string,
   object: KubeObject,
-  from: UserName | Caller,
-  namespace = "",
+  caller: Caller,
+  namespace: string,
 ): HttpResponse | null {
-  const caller = typeof from === "string" ? uncheckedCaller(from) : from;
   const review: Review = canonical(object).object;
   const { name = "", namespace: given, ...stated } = review.metadata;
   const others = Object.fromEntries(Object.entries(stated).filter(([key]) => !SYSTEM_FIELDS.includes(key)));

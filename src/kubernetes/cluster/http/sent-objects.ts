@@ -14,13 +14,7 @@ const ENCODED = new WeakMap<KubeObject, KubeObject>();
  * fields as Go's JSON encoding would write them.
  */
 export function asSent(resource: ServedResource, object: KubeObject): KubeObject {
-  const asked = toRequestedVersion(resource, object);
-  let sent = ENCODED.get(asked);
-  if (sent === undefined) {
-    sent = encoded(asked);
-    ENCODED.set(asked, sent);
-  }
-  return sent;
+  return ENCODED.getOrInsertComputed(toRequestedVersion(resource, object), (asked) => encoded(asked));
 }
 
 const DEPRECATED: Readonly<Record<string, string>> = {

@@ -271,10 +271,8 @@ function keepIfValid(candidate: Candidate, given: KubeObject, known: readonly Fi
   found.objects.push(manifestObject(candidate, object));
   const { namespace, name } = object.metadata;
   for (const ignored of found.ignoredIn(object)) {
-    const known = found.ignored.get(ignored.what);
-    const called = namespace === undefined ? name : `${namespace}/${name}`;
-    if (known === undefined) found.ignored.set(ignored.what, { candidate, ignored, names: [called] });
-    else known.names.push(called);
+    const { names } = found.ignored.getOrInsert(ignored.what, { candidate, ignored, names: [] });
+    names.push(namespace === undefined ? name : `${namespace}/${name}`);
   }
 }
 

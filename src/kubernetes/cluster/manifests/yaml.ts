@@ -24,6 +24,8 @@ export interface YamlNode {
 }
 
 export interface ParsedYaml {
+  /** The documents with their offsets, for finding source positions. */
+  readonly nodes: readonly YamlNode[];
   readonly values: readonly unknown[];
   /** The syntax error, after which nothing more was read. */
   readonly problem: YamlProblem | null;
@@ -33,17 +35,6 @@ export interface ParsedYaml {
 
 interface RepeatedKey extends YamlProblem {
   readonly path: readonly (string | number)[];
-}
-
-/** Parses documents as kubectl does: the last value of a key counts, and quoted text may go on at any indentation. */
-export function parseYaml(text: string): ParsedYaml {
-  const { nodes, problem, repeated } = load(text);
-  return { values: nodes.map(({ value }) => value), problem, repeated };
-}
-
-/** Parses documents into nodes with their offsets, for finding source positions. */
-export function parseYamlNodes(text: string): readonly YamlNode[] {
-  return load(text).nodes;
 }
 
 /**
@@ -60,7 +51,8 @@ export function stringifyYaml(value: unknown, style: { sortMapEntries?: boolean;
   return stringify(value, { compat: NOT_STRINGS, lineWidth: 0, aliasDuplicateObjects: false, ...style });
 }
 
-function load(text: string) {
+/** Parses documents as kubectl does: the last value of a key counts, and quoted text may go on at any indentation. */
+export function parseYaml(text: string): ParsedYaml {
   const source = new YamlSource(text);
   const nodes: YamlNode[] = [];
   const repeated: RepeatedKey[] = [];
@@ -74,7 +66,7 @@ function load(text: string) {
       problem = { at: source.originalOffset(error.mark?.position ?? 0), message };
     } else throw error;
   }
-  return { nodes, problem, repeated };
+  return { nodes, values: nodes.map(({ value }) => value), problem, repeated };
 }
 
 /** Valid YAML that kubectl does not accept. */

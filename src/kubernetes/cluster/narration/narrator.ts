@@ -17,6 +17,7 @@ import { BoundedMap } from "../../../engine/simulator/bounded-map.ts";
 import type { TraceEntry } from "../../../engine/simulator/trace.ts";
 import { describeRaftMessage, narrateRaftStep } from "../../../raft-suites/members/raft-narration.ts";
 import { isRaftMessage, raftInputOf, weightedForCluster } from "../../../raft-suites/members/store-narration.ts";
+import { isWriteRequest } from "../api-faults/requests.ts";
 import { commandText, narrateComponentStep } from "./components.ts";
 import { aliasesOfKey, delayText, objectLabel, relatedNames } from "./objects.ts";
 import { subjectsOf } from "./subjects.ts";
@@ -160,7 +161,7 @@ export class ClusterNarrator implements Narrator<ClusterTypes> {
     this.#sent = message;
     if (message.kind === "apiCall") {
       this.#writes.asked(message.id, atUs);
-      if (!isWrite(message.request)) return [];
+      if (!isWriteRequest(message.request)) return [];
       // A write that succeeds gets another line when it is committed.
       const { what, about } = requestText(message.request);
       const changes = message.request.verb === "update" ? this.#writes.changesTo(message.request.object) : "";
@@ -198,7 +199,12 @@ export class ClusterNarrator implements Narrator<ClusterTypes> {
     if (message.kind === "apiCall") {
       const { what, about } = requestText(message.request);
       return [
-        { ...actors, what: `(lost) ${what}`, weight: isWrite(message.request) ? WEIGHT.change : WEIGHT.detail, about },
+        {
+          ...actors,
+          what: `(lost) ${what}`,
+          weight: isWriteRequest(message.request) ? WEIGHT.change : WEIGHT.detail,
+          about,
+        },
       ];
     }
     if (message.kind === "apiWatchEvents") {
@@ -227,7 +233,7 @@ function refusal(id: string, { client, request }: PendingRequest, response: ApiR
   const { code, reason, message } = response.status;
   const { what, about } = requestText(request);
   // Clients expect that an object may not exist.
-  const isExpected = !isWrite(request) || code === 404;
+  const isExpected = !isWriteRequest(request) || code === 404;
   const weight = isExpected ? WEIGHT.plumbing : code === 409 || code === 429 ? WEIGHT.detail : WEIGHT.change;
   const text = `${what}: REFUSED ${code} ${reason}, ${message}`;
   // The server makes another name for each attempt.
@@ -237,10 +243,6 @@ function refusal(id: string, { client, request }: PendingRequest, response: ApiR
       ? text
       : text.replace(/"[^"]*"/g, (name) => (name.startsWith(`"${prefix.slice(0, 50)}`) ? "" : name));
   return [{ who: client, whom: id, what: text, weight, about, same, outcomeOf: what }];
-}
-
-function isWrite({ verb }: ApiRequest): boolean {
-  return verb !== "get" && verb !== "list";
 }
 
 function requestText(request: ApiRequest): { readonly what: string; readonly about: readonly string[] } {

@@ -1,7 +1,7 @@
 import type { ApiServerState, Flight } from "../../../../models/apiserver/types.ts";
 import { at, mapGet } from "../../../../models/kernel/index.ts";
 import type { ApiRequest } from "../../../../models/machinery/api.ts";
-import type { KubeObject, Lease, Pod } from "../../../../models/machinery/kinds/index.ts";
+import type { Event, KubeObject, Lease, Pod } from "../../../../models/machinery/kinds/index.ts";
 import { keyOf, revisionOf } from "../../../../models/machinery/meta.ts";
 import { resourceOfKind } from "../../../../models/machinery/resources.ts";
 import type { KeyValue, StoreMessage, StoreState } from "../../../../models/store/types.ts";
@@ -202,11 +202,7 @@ function verbOf(request: ApiRequest | null): string {
 
 /** Formats an Event as `kubectl get events` shows it. */
 function eventText(event: KubeObject): string {
-  const { reason, message, involvedObject } = event as unknown as {
-    readonly reason?: string;
-    readonly message?: string;
-    readonly involvedObject?: { readonly kind?: string; readonly name?: string };
-  };
+  const { reason, message, involvedObject } = event as Partial<Event>;
   return `event ${reason ?? ""} ${involvedObject?.kind ?? ""} ${involvedObject?.name ?? ""}: ${message ?? ""}`;
 }
 

@@ -1,8 +1,7 @@
 import type { ClusterTypes } from "../../../../models/cluster/types.ts";
-import type { TrafficPlan } from "../../../../models/network/index.ts";
 import type { System } from "../../../engine/simulator/system.ts";
 import { msToUs } from "../../../raft-suites/members/raft-config.ts";
-import { type NetworkScenario, type TrafficPlanSpec, withoutNodeNetwork } from "../scenario/network.ts";
+import { type NetworkScenario, withoutNodeNetwork } from "../scenario/network.ts";
 import { inMicros } from "../scenario/settings.ts";
 import { withControllersOfWorkload } from "./optional-controllers.ts";
 import { clusterSystem } from "./system.ts";
@@ -14,14 +13,10 @@ export function networkSystem(scenario: NetworkScenario): System<ClusterTypes> {
   return withNetwork(
     clusterSystem(withControllersOfWorkload(withoutNodeNetwork(scenario))),
     {
-      onNodes: traffic.onNodes.map(planOf),
-      outside: traffic.outside.map(planOf),
+      onNodes: traffic.onNodes.map((plan) => inMicros(plan)),
+      outside: traffic.outside.map((plan) => inMicros(plan)),
       timeoutUs: msToUs(traffic.timeoutMs),
     },
     { client: inMicros(config.client), proxy: inMicros(proxy) },
   );
-}
-
-function planOf(plan: TrafficPlanSpec): TrafficPlan {
-  return inMicros(plan);
 }

@@ -33,13 +33,10 @@ const COMPILED = new WeakMap<Schema, CompiledRules | null>();
 
 /** Returns the compiled validation rules of a schema. Returns null if the schema has no type that rules can use. */
 export function compiledRulesOf(schema: Schema): CompiledRules | null {
-  let compiled = COMPILED.get(schema);
-  if (compiled === undefined) {
+  return COMPILED.getOrInsertComputed(schema, () => {
     const type = declare(schema, "selfType");
-    compiled = type === undefined ? null : { type, rules: rulesOf(schema).map((rule) => compileRule(rule, type)) };
-    COMPILED.set(schema, compiled);
-  }
-  return compiled;
+    return type === undefined ? null : { type, rules: rulesOf(schema).map((rule) => compileRule(rule, type)) };
+  });
 }
 
 function compileRule(rule: Rule, self: Declared): CompiledRule {

@@ -48,13 +48,10 @@ export function validateByRules(
 const HAS_RULES = new WeakMap<Schema, boolean>();
 
 function hasRules(schema: Schema): boolean {
-  let found = HAS_RULES.get(schema);
-  if (found === undefined) {
+  return HAS_RULES.getOrInsertComputed(schema, () => {
     const children = [schema.items, schemaOfOthers(schema), ...Object.values(schema.properties ?? {})];
-    found = rulesOf(schema).length > 0 || children.some((child) => child !== undefined && hasRules(child));
-    HAS_RULES.set(schema, found);
-  }
-  return found;
+    return rulesOf(schema).length > 0 || children.some((child) => child !== undefined && hasRules(child));
+  });
 }
 
 function fieldOf(object: Json | undefined, name: string): Json | undefined {

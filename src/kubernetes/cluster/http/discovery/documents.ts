@@ -1,3 +1,4 @@
+import { compareText } from "../../../../engine/simulator/collections.ts";
 import { type HttpRequest, type HttpResponse, headerOf, jsonResponse, textResponse } from "../http.ts";
 import { openapiDocument } from "./openapi.ts";
 import { BUILT_IN_RESOURCES, compareVersions, type ServedResource } from "./resources.ts";
@@ -40,7 +41,7 @@ export function discoveryDocumentAt(
   if (parts.length > 1 && first !== "api" && first !== "apis") return null;
   const byGroup = custom
     .filter(({ defined }) => defined?.isUnlisted !== true)
-    .sort((one, two) => Number(one.group > two.group) - Number(one.group < two.group));
+    .sort((one, two) => compareText(one.group, two.group));
   const all = [...BUILT_IN_RESOURCES, ...byGroup];
   switch (first) {
     case "":

@@ -23,7 +23,7 @@ export function openapiDocument(
   if (version === "v2" && rest.length === 0) return version2(custom, /^[^,]*proto-openapi/.test(accept));
   if (version !== "v3") return null;
   if (rest.length === 0) return jsonResponse(200, { paths: pathsOf(all) });
-  const apiVersion = rest[0] === "api" ? rest.slice(1).join("/") : rest[0] === "apis" ? rest.slice(1).join("/") : "";
+  const apiVersion = rest[0] === "api" || rest[0] === "apis" ? rest.slice(1).join("/") : "";
   const own = all.filter((resource) => resource.apiVersion === apiVersion);
   return own.length === 0 ? null : jsonResponse(200, version3(own));
 }
@@ -34,8 +34,7 @@ export function openapiDocument(
  */
 function pathsOf(all: readonly ServedResource[]): object {
   const paths: Record<string, object> = {};
-  for (const apiVersion of new Set(all.map((resource) => resource.apiVersion))) {
-    const own = all.filter((resource) => resource.apiVersion === apiVersion);
+  for (const [apiVersion, own] of Map.groupBy(all, (resource) => resource.apiVersion)) {
     const revisions = own.map(({ defined }) => defined?.revision ?? "1.36.3");
     const path = `${own[0]!.group === "" ? "api" : "apis"}/${apiVersion}`;
     const hash = encodeURIComponent([...new Set(revisions)].join(","));
@@ -55,9 +54,7 @@ function version3(resources: readonly ServedResource[]): object {
 const VERSION_2 = new WeakMap<readonly ServedResource[], Map<boolean, HttpResponse>>();
 
 function version2(custom: readonly ServedResource[], isProtobuf: boolean): HttpResponse {
-  const known = VERSION_2.get(custom) ?? new Map<boolean, HttpResponse>();
-  VERSION_2.set(custom, known);
-  if (!known.has(isProtobuf)) {
+  return VERSION_2.getOrInsert(custom, new Map()).getOrInsertComputed(isProtobuf, () => {
     const all = [...BUILT_IN_RESOURCES, ...custom];
     const document = {
       swagger: "2.0",
@@ -66,12 +63,8 @@ function version2(custom: readonly ServedResource[], isProtobuf: boolean): HttpR
       definitions: schemasOf(all, "#/definitions/"),
     };
     const headers = { "content-type": OPENAPI_PROTOBUF };
-    known.set(
-      isProtobuf,
-      isProtobuf ? { status: 200, headers, body: openapiProtobuf(document) } : jsonResponse(200, document),
-    );
-  }
-  return known.get(isProtobuf)!;
+    return isProtobuf ? { status: 200, headers, body: openapiProtobuf(document) } : jsonResponse(200, document);
+  });
 }
 
 // ---- Schemas
@@ -130,12 +123,13 @@ function listSchema(
 
 const QUERY = { string: ["fieldManager", "dryRun", "fieldValidation"], boolean: ["force"] };
 
-const ACTIONS: Readonly<Record<string, readonly [method: string, action: string]>> = {
-  create: ["post", "post"],
-  get: ["get", "get"],
-  update: ["put", "put"],
-  patch: ["patch", "patch"],
-  delete: ["delete", "delete"],
+/** The HTTP method of each verb that concerns one object. It is also the name of the action. */
+const METHODS: Readonly<Record<string, string>> = {
+  create: "post",
+  get: "get",
+  update: "put",
+  patch: "patch",
+  delete: "delete",
 };
 
 /**
@@ -158,9 +152,7 @@ function operationsOf(resources: readonly ServedResource[], isVersion2: boolean)
     });
     const onObject = (allowed: readonly string[], of: object) =>
       Object.fromEntries(
-        allowed
-          .filter((verb) => ACTIONS[verb] !== undefined)
-          .map((verb) => [ACTIONS[verb]![0], operation(ACTIONS[verb]![1], of)]),
+        allowed.flatMap((verb) => METHODS[verb] ?? []).map((method) => [method, operation(method, of)]),
       );
     const collection = `${root}${namespaced ? "/namespaces/{namespace}" : ""}/${plural}`;
     paths[collection] = {

@@ -127,11 +127,7 @@ const remembered = new WeakMap<KubeObject, readonly ServedResource[]>();
 
 /** The resources that CustomResourceDefinitions define, one for each version that is served. */
 export function customResources(definitions: readonly KubeObject[]): readonly ServedResource[] {
-  return definitions.flatMap((definition) => {
-    const known = remembered.get(definition) ?? definedBy(definition as Definition);
-    remembered.set(definition, known);
-    return known;
-  });
+  return definitions.flatMap((one) => remembered.getOrInsertComputed(one, () => definedBy(one as Definition)));
 }
 
 /** The verbs of a custom resource, in the order in which a real API server lists them. */

@@ -124,17 +124,7 @@ function describeState(sheet: DescribeWriter, name: string, { running, terminate
   }
 }
 
-interface Action {
-  readonly exec?: { readonly command?: readonly string[] };
-  readonly httpGet?: {
-    readonly scheme?: string;
-    readonly host?: string;
-    readonly port?: string | number;
-    readonly path?: string;
-  };
-  readonly tcpSocket?: { readonly host?: string; readonly port?: string | number };
-  readonly grpc?: { readonly port: number; readonly service?: string };
-}
+const hostOf = (action: object) => (action as { readonly host?: string }).host ?? "";
 
 function probeText(probe: Probe): string {
   const {
@@ -145,13 +135,13 @@ function probeText(probe: Probe): string {
     failureThreshold = 3,
   } = probe;
   const times = `delay=${initialDelaySeconds}s timeout=${timeoutSeconds}s period=${periodSeconds}s #success=${successThreshold} #failure=${failureThreshold}`;
-  const { exec, httpGet, tcpSocket, grpc } = probe as Action;
+  const { exec, httpGet, tcpSocket, grpc } = probe;
   if (exec !== undefined) return `exec [${(exec.command ?? []).join(" ")}] ${times}`;
   if (httpGet !== undefined) {
-    const { scheme = "HTTP", host = "", port = "", path = "" } = httpGet;
-    return `http-get ${scheme.toLowerCase()}://${host}:${port}${path} ${times}`;
+    const { scheme = "HTTP", port = "", path = "" } = httpGet;
+    return `http-get ${scheme.toLowerCase()}://${hostOf(httpGet)}:${port}${path} ${times}`;
   }
-  if (tcpSocket !== undefined) return `tcp-socket ${tcpSocket.host ?? ""}:${tcpSocket.port} ${times}`;
+  if (tcpSocket !== undefined) return `tcp-socket ${hostOf(tcpSocket)}:${tcpSocket.port} ${times}`;
   return grpc === undefined ? `unknown ${times}` : `grpc <pod>:${grpc.port} ${grpc.service ?? ""} ${times}`;
 }
 

@@ -24,10 +24,10 @@ export function nameOfChart(path: string): string {
 }
 
 /**
- * Returns the top-level fields of a chart's YAML file, or no fields if the file is missing or invalid. Reporting errors
- * in such a file is left to Helm.
+ * Returns the top-level fields of a YAML file, or no fields if the file is missing or invalid. Reporting errors in such
+ * a file is left to Helm or kustomize.
  */
-function fieldsIn(file: string): Readonly<Record<string, unknown>> {
+export function fieldsIn(file: string): Readonly<Record<string, unknown>> {
   const value = existsSync(file) ? parseDocuments(readManifestText(file)).documents[0]?.value : null;
   return isObject(value) ? value : {};
 }

@@ -2,8 +2,9 @@ import { existsSync, realpathSync, statSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { isObject } from "../../../../../models/kernel/index.ts";
 import { displayPath } from "../../../../os/files.ts";
-import { type FieldPath, type ManifestDocument, parseDocuments } from "../documents.ts";
+import { type FieldPath, type ManifestDocument, parseDocuments, valueAt } from "../documents.ts";
 import type { ManifestFile, SourceOf } from "../types.ts";
+import { fieldsIn } from "./charts.ts";
 import { readManifestText } from "./input.ts";
 import { runTool } from "./tool.ts";
 
@@ -20,20 +21,11 @@ export const KUSTOMIZATION_FILES: readonly string[] = ["kustomization.yaml", "ku
  */
 export function kustomizationIn(folder: string): string | null {
   const file = fileOfKustomize(folder);
-  return file === null || fieldsOf(file)["kind"] === "Component" ? null : file;
+  return file === null || fieldsIn(file)["kind"] === "Component" ? null : file;
 }
 
 function fileOfKustomize(folder: string): string | null {
   return KUSTOMIZATION_FILES.map((name) => join(folder, name)).find((file) => existsSync(file)) ?? null;
-}
-
-function documentsIn(file: string): readonly ManifestDocument[] {
-  return parseDocuments(readManifestText(file)).documents;
-}
-
-function fieldsOf(file: string): Readonly<Record<string, unknown>> {
-  const value = documentsIn(file)[0]?.value;
-  return isObject(value) ? value : {};
 }
 
 /**
@@ -69,7 +61,7 @@ export interface KustomizeInput {
 export function inputsOf(file: string, seen = new Set<string>()): readonly KustomizeInput[] {
   if (seen.has(realpathSync(file))) return [];
   seen.add(realpathSync(file));
-  const fields = fieldsOf(file);
+  const fields = fieldsIn(file);
   const pathsIn = (...names: readonly string[]) =>
     names
       .flatMap((name): unknown => fields[name])
@@ -100,7 +92,7 @@ function sourceFinder(kustomization: string): SourceOf {
   let all: readonly Source[] | undefined;
   return (object, path) => {
     all ??= inputsOf(kustomization).flatMap((input) =>
-      documentsIn(input.file).map((document) => ({ ...input, document })),
+      parseDocuments(readManifestText(input.file)).documents.map((document) => ({ ...input, document })),
     );
     const sources = sourcesOf(object, all);
     const patch = sources.find(
@@ -112,13 +104,6 @@ function sourceFinder(kustomization: string): SourceOf {
     const { document, file } = source;
     return { file: displayPath(file), line: document.placeOf(pathIn(document.value, object, path)).line };
   };
-}
-
-function valueAt(value: unknown, ...path: FieldPath): unknown {
-  return path.reduce(
-    (at, step) => (at as Readonly<Record<string | number, unknown>> | null | undefined)?.[step],
-    value,
-  );
 }
 
 /**

@@ -1,4 +1,4 @@
-import type { FieldPath } from "../documents.ts";
+import { type FieldPath, valueAt } from "../documents.ts";
 
 /** A line of a template that begins with a literal key. */
 interface KeyLine {
@@ -19,7 +19,7 @@ interface KeyLine {
  */
 export function lineInTemplate(template: string, object: unknown, path: FieldPath): number {
   const documents = documentsOf(template);
-  const kind = childOf(object, "kind");
+  const kind = valueAt(object, "kind");
   const ofKind = documents.find((lines) =>
     lines.some((one) => one.key === "kind" && isTop(one, lines) && one.value === kind),
   );
@@ -27,16 +27,12 @@ export function lineInTemplate(template: string, object: unknown, path: FieldPat
   let line = block[0]?.line ?? 1;
   let value = object;
   for (const step of path) {
-    value = childOf(value, step);
+    value = valueAt(value, step);
     const found = typeof step === "number" ? itemIn(block, step, value) : fieldIn(block, step);
     if (found === null) break;
     ({ line, block } = found);
   }
   return line;
-}
-
-function childOf(value: unknown, step: string | number): unknown {
-  return (value as Readonly<Record<string | number, unknown>> | null | undefined)?.[step];
 }
 
 function documentsOf(template: string): readonly (readonly KeyLine[])[] {
@@ -77,7 +73,7 @@ function itemIn(block: readonly KeyLine[], index: number, rendered: unknown): Fo
   const starts = block.flatMap((one, i) => (one.startsItem && isTop(one, block) ? [i] : []));
   const items = starts.map((start, i) => block.slice(start, starts[i + 1]));
   const nameOf = (item: readonly KeyLine[]) => item.find((one) => one.key === "name" && isTop(one, item))?.value;
-  const name = childOf(rendered, "name");
+  const name = valueAt(rendered, "name");
   const computed = items.filter((item) => nameOf(item)?.includes("{{") ?? true);
   const item =
     items.find((one) => name !== undefined && nameOf(one) === name) ??
