@@ -36,7 +36,7 @@ export function assess(
 ): Assessment {
   const { application = applicationOf(manifests) } = steady;
   const objects = manifests.objects.map(({ object }) => object);
-  const watched = { ...subjectsToMeasure(steady, objects), application };
+  const watched = { ...subjectsToMeasure(steady, manifests), application };
   const names = watched.workloads.map(({ name }) => name);
   const budgets = steady.trial.objects<PodDisruptionBudget>("poddisruptionbudgets");
   return {

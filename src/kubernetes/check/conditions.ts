@@ -4,6 +4,7 @@ import type { KubeObject, Service } from "../../../models/machinery/kinds/index.
 import { ACTION_PORT, backendKey, backendsOf, hasBackends, isExternal } from "../cluster/driver/ingress.ts";
 import { displayName, displayNameOf } from "../cluster/driver/names.ts";
 import { backendName } from "../cluster/driver/reachability.ts";
+import type { Manifests } from "../cluster/manifests/index.ts";
 import { declaringContainerOf } from "./application/guesses/containers.ts";
 import type { Application, Statement } from "./application/index.ts";
 import { type Scope, scopeOf } from "./application/scope.ts";
@@ -26,6 +27,7 @@ interface Check {
   readonly steady: ModelledState;
   /** The application without the possible dependencies that the report asks the user to rule out. */
   readonly confirmed: Application;
+  readonly manifests: Manifests;
   readonly objects: readonly KubeObject[];
   readonly facts: Pick<CheckResult, "loaded" | "findings" | "incidents">;
   readonly expectations: readonly Expectation[];
@@ -57,7 +59,7 @@ export function measurementConditions(check: Check): readonly Condition[] {
   const context = {
     ...check,
     application: steady.application!,
-    watched: subjectsToMeasure(steady, objects),
+    watched: subjectsToMeasure(steady, check.manifests),
     unmeasured: unmeasuredFindings({ objects, facts, application: confirmed }),
   };
   const subjects = objects.flatMap((object) => subjectFor(object, context));

@@ -35,18 +35,9 @@ export function* runUnclaimedExperiments(
  * Runs a worker's share of the experiments. Every thread builds the same list of experiments, because the same
  * manifests give the same steady state.
  */
-export function performExperimentsTask({
-  manifests,
-  nodes,
-  incidents,
-  isFilmed: recordsHistory,
-  taken,
-}: ExperimentsTask): readonly NumberedResult[] {
-  const experiments = planExperiments(
-    applyManifests(manifests, nodes),
-    manifests,
-    parseIncidentNames(incidents),
-    recordsHistory,
-  );
+export function performExperimentsTask(task: ExperimentsTask): readonly NumberedResult[] {
+  const { manifests, nodes, incidents, isFilmed, taken } = task;
+  const steady = applyManifests(manifests, nodes);
+  const experiments = planExperiments(steady, manifests, parseIncidentNames(incidents), isFilmed);
   return [...runUnclaimedExperiments(experiments, taken, () => {})];
 }

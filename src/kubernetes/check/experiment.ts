@@ -13,7 +13,7 @@ import {
   serviceStatusOf,
 } from "../cluster/driver/status-history.ts";
 import { podsOf, SERVING_KINDS, servicesWithPods } from "../cluster/driver/workloads.ts";
-import { podSpecOf } from "../cluster/manifests/index.ts";
+import { type Manifests, podSpecOf } from "../cluster/manifests/index.ts";
 import type { Application } from "./application/index.ts";
 import { causeOf } from "./deciding-fields.ts";
 import type { Incident, IncidentTarget } from "./incidents.ts";
@@ -60,8 +60,9 @@ export interface ModelledState extends SteadyState {
  */
 export function subjectsToMeasure(
   { trial, loaded, application }: ModelledState,
-  objects: readonly KubeObject[],
+  manifests: Pick<Manifests, "objects">,
 ): MeasuredSubjects {
+  const objects = manifests.objects.map(({ object }) => object);
   const reach = new Reachability(trial);
   const isRunning = new Set(loaded.filter(({ state }) => state === "running").map(displayName));
   const services = [...servicesWithPods(trial), ...objects.filter(hasBackends)].filter((one) =>

@@ -74,14 +74,11 @@ export interface Experiment {
  */
 export function planExperiments(
   steady: ModelledState,
-  { objects }: Manifests,
+  manifests: Manifests,
   incidents: readonly Incident[],
   recordsHistory = false,
 ): readonly Experiment[] {
-  const watched = subjectsToMeasure(
-    steady,
-    objects.map(({ object }) => object),
-  );
+  const watched = subjectsToMeasure(steady, manifests);
   const workloads = watched.workloads.map(({ name }) => name);
   return incidents.flatMap((incident) =>
     targetsOf(incident, steady.trial, workloads).map((target) => ({

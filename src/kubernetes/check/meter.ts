@@ -163,11 +163,8 @@ class RequestMeter {
     for (const [i, { share, causes }] of this.#paths.outcomes(own, outvoted).entries()) {
       this.#services[i]!.add(at, share);
       if (share >= 1) continue;
-      for (const cause of causes) {
-        const blame = this.#causes[i]!.get(cause) ?? { downSeconds: 0, lostSeconds: 0 };
-        this.#causes[i]!.set(cause, blame);
-        this.#blamed.push([blame, share]);
-      }
+      for (const cause of causes)
+        this.#blamed.push([this.#causes[i]!.getOrInsert(cause, { downSeconds: 0, lostSeconds: 0 }), share]);
     }
   }
 

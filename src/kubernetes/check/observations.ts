@@ -59,7 +59,7 @@ export class WorkloadObserver {
           podFailingSeconds !== 0 && causedBy.some((one) => displayName(one) === displayName(name)),
       ),
       serving: servingContainerOf(object, application),
-      hasBudget: hasBudget(trial, object),
+      hasBudget: budgetOf(trial, object) !== undefined,
       nodes: trial.nodes,
       unschedulable: findCondition(pending?.status?.conditions, "PodScheduled")?.message,
       heldClaim: heldClaimOf(trial, pods),
@@ -84,10 +84,6 @@ function heldClaimOf(trial: Trial, pods: readonly Pod[]): string | undefined {
       ),
     )
     ?.claim.split("/")[1];
-}
-
-export function hasBudget(trial: Trial, workload: KubeObject): boolean {
-  return budgetOf(trial, workload) !== undefined;
 }
 
 export function budgetOf(trial: Trial, workload: KubeObject): PodDisruptionBudget | undefined {

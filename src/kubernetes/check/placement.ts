@@ -9,7 +9,7 @@ import { HOSTNAME_LABEL, ZONE_LABEL } from "../../../models/machinery/well-known
 import { entryPointName } from "../cluster/driver/ingress.ts";
 import { displayName, displayNameOf } from "../cluster/driver/names.ts";
 import { zoneOf } from "../cluster/driver/nodes.ts";
-import { podsByWorkload } from "../cluster/driver/workloads.ts";
+import { podsByWorkload, podsOf } from "../cluster/driver/workloads.ts";
 import { podSpecOf } from "../cluster/manifests/index.ts";
 import type { KubectlCommand } from "../cluster/system/requests.ts";
 import { isForPeers } from "./application/guesses/service-roles.ts";
@@ -22,7 +22,7 @@ import type { Misplaced } from "./findings/context.ts";
 import { WITHOUT_SERVICE } from "./findings/keys.ts";
 import type { Incident, IncidentTarget } from "./incidents.ts";
 import type { MeasuredSubjects } from "./meter.ts";
-import { budgetOf, hasBudget } from "./observations.ts";
+import { budgetOf } from "./observations.ts";
 import { untilHeartbeatMs } from "./phases.ts";
 import { PLACEMENT_CUT_SHORT } from "./report/findings.ts";
 import { durationInWords } from "./report/wording.ts";
@@ -107,9 +107,9 @@ export function placementFindings(
       const { nodes } = target;
       const trial = packed(steady.trial, left, nodes, application);
       const outside = (one: Workload) =>
-        podsIn(trial, one).filter((pod) => !nodes.includes(pod.spec.nodeName ?? "")).length;
+        podsOf(trial, one.name).filter((pod) => !nodes.includes(pod.spec.nodeName ?? "")).length;
       const exposed = left.filter(
-        (one) => podsIn(trial, one).every(isPodReady) && outside(one) < neededBy(one, application),
+        (one) => podsOf(trial, one.name).every(isPodReady) && outside(one) < neededBy(one, application),
       );
       if (exposed.length > 0) {
         const result = runExperiment(trial, incident, target, measured, {
@@ -124,7 +124,7 @@ export function placementFindings(
             domain,
             result,
             application,
-            hasBudget(trial, one.object) || hasMisplacedBudget(one),
+            budgetOf(trial, one.object) !== undefined || hasMisplacedBudget(one),
           ))
             findings.set(one, finding);
       }
@@ -194,7 +194,7 @@ function simultaneousDrains(
 
 /** Returns the node or zone that has the first pod of a workload, as the target of an incident. */
 export function domainAround(trial: Trial, workload: Workload, domain: Domain): IncidentTarget {
-  const home = trial.nodes.find(({ metadata }) => metadata.name === podsIn(trial, workload)[0]!.spec.nodeName)!;
+  const home = trial.nodes.find(({ metadata }) => metadata.name === podsOf(trial, workload.name)[0]!.spec.nodeName)!;
   const nodes = trial.nodes.filter((node) => domain.of(node) === domain.of(home)).map(({ metadata }) => metadata.name);
   return { name: domain.of(home), nodes, workload: null, equal: [] };
 }
@@ -237,10 +237,6 @@ function isDown(workload: Workload, result: IncidentResult, application: Applica
   return figures !== undefined && figures.readyMin < neededBy(workload, application);
 }
 
-function podsIn(trial: Trial, { name }: Workload): readonly Pod[] {
-  return podsByWorkload(trial).get(displayName(name)) ?? [];
-}
-
 /**
  * Returns a copy of the cluster in which the pods of `workloads` have been moved onto `nodes`, as far as their
  * scheduling rules allow.
@@ -256,8 +252,7 @@ export function packed(
     .filter(({ metadata, spec }) => !nodes.includes(metadata.name) && spec?.unschedulable !== true)
     .map(({ metadata }) => metadata.name);
   const send = (commands: readonly KubectlCommand[]) => {
-    const answers = commands.map((command) => trial.kubectl(command));
-    trial.cluster.runUntil(() => answers.every((answer) => answer() !== null), QUIET_MS);
+    trial.perform(commands, QUIET_MS);
     trial.run(2000);
   };
   const pods = () => {
@@ -276,7 +271,7 @@ export function packed(
   // Move one pod of each workload at a time, as a drain with a PodDisruptionBudget would.
   for (let turn = 0; turn < Math.max(...workloads.map((one) => one.wanted)); turn++) {
     const moving = workloads
-      .map((one) => podsIn(trial, one))
+      .map((one) => podsOf(trial, one.name))
       .filter((all) => !all.some(isRefused))
       .flatMap((all) => all.find(({ spec }) => !nodes.includes(spec.nodeName ?? "")) ?? []);
     if (moving.length === 0) break;

@@ -42,32 +42,28 @@ export function findingLookup(check: Check): (subject: string, rule: string) => 
     return findingsWith(input.manifests, stated, input.nodes.length > 0 ? input.nodes : nodes);
   };
   const cache = new Map<string, readonly Found[]>();
-  const cached = (key: string, find: () => readonly Found[]) => {
-    if (!cache.has(key)) cache.set(key, find());
-    return cache.get(key)!;
-  };
+
   let shared: readonly ManifestFile[] | undefined;
 
-  function* findingsToTry(subject: string): Iterable<readonly Found[]> {
+  function* findingsToTry(subject: string): Generator<readonly Found[]> {
     yield findings;
-    yield cached("this check", () => findingsInAnyIncident(manifests, steady));
+    yield cache.getOrInsertComputed("this check", () => findingsInAnyIncident(manifests, steady));
     // A report prints its lines together, and one of its facts may remove the finding that another line dismisses.
     if (statements.some(({ key }) => key !== "harmless"))
-      yield cached("no facts", () => findingsWith(manifests, [], nodes));
+      yield cache.getOrInsertComputed("no facts", () => findingsWith(manifests, [], nodes));
     shared ??= check.filesInFolders();
     const files = shared;
     if (files.length < 2) return;
-    yield cached("all files", () => ofFiles(files, statements));
+    yield cache.getOrInsertComputed("all files", () => ofFiles(files, statements));
     const name = subject === "*" ? "" : subject.split(/[ /]/).at(-1)!;
     for (const file of files)
-      if (file.text.includes(name)) yield cached(`file ${file.path}`, () => ofFiles([file], []));
+      if (file.text.includes(name)) yield cache.getOrInsertComputed(`file ${file.path}`, () => ofFiles([file], []));
   }
 
   return (subject, rule) => {
     if (rule === "refused-change" && !hasBaseline) return true;
     const isMeant = (one: Found) => one.id === rule && (subject === "*" || displayName(one) === subject);
-    for (const found of findingsToTry(subject)) if (found.some(isMeant)) return true;
-    return false;
+    return findingsToTry(subject).some((found) => found.some(isMeant));
   };
 }
 
@@ -99,7 +95,7 @@ function findingsInAnyIncident(manifests: CheckManifests, steady: ModelledState)
     one.kind === "Service" || hasBackends(one) || application.programs.has(displayNameOf(one));
   return [
     ...findingsOf(facts),
-    ...possiblePlacementFindings(steady.trial, subjectsToMeasure(steady, objects).workloads),
+    ...possiblePlacementFindings(steady.trial, subjectsToMeasure(steady, manifests).workloads),
     ...objects.filter(mayHaveLimit).flatMap((one) => unmeasured(one, incidents)),
   ];
 }

@@ -367,8 +367,12 @@ function newlyBlocked(
     const { incident } = result;
     const earlier = before.some((one) => one.incident === incident) ? "not so before" : "not tried before";
     for (const { what, by, reason } of blockedIn(result))
-      if (!known.has(`${incident} ${by}`) && !found.has(`${incident} ${by}`))
-        found.set(`${incident} ${by}`, { subject: by, incident, text: `blocks the ${what}, ${earlier}: ${reason}` });
+      if (!known.has(`${incident} ${by}`))
+        found.getOrInsert(`${incident} ${by}`, {
+          subject: by,
+          incident,
+          text: `blocks the ${what}, ${earlier}: ${reason}`,
+        });
   }
   return [...found.values()];
 }

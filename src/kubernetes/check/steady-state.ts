@@ -16,11 +16,10 @@ import { podsOf, servicesWithPods, whyNotRunning } from "../cluster/driver/workl
 import { isRemovedAfterSuccess } from "../cluster/manifests/hooks.ts";
 import { podSpecOf, prerequisitesOf } from "../cluster/manifests/index.ts";
 import { podMetadataOf } from "../cluster/manifests/pod-specs.ts";
-import type { ManifestSpec } from "../cluster/scenario/schema.ts";
 import { inInstallOrder } from "../cluster/scenario/user-manifests.ts";
 import { awaitedBy } from "./awaited-resource.ts";
 import { ProgressDeadlines } from "./deadlines.ts";
-import type { Context } from "./findings/context.ts";
+import { type Context, finding } from "./findings/context.ts";
 import { findingsIn } from "./findings/index.ts";
 import { probeThatNeverPasses } from "./findings/ports.ts";
 import { misplaced, placePods, validPlacements } from "./input/placing.ts";
@@ -123,14 +122,7 @@ export function reachSteadyState(
   });
   removeFinished(trial, workloads);
   const findings: readonly Finding[] = [
-    ...surroundings.map(
-      (object): Finding => ({
-        ...objectNameOf(object),
-        id: "taken-to-exist",
-        severity: "note",
-        text: ASSUMED_TO_EXIST,
-      }),
-    ),
+    ...surroundings.map((object) => finding(object, "taken-to-exist", "note", { text: ASSUMED_TO_EXIST })),
     ...externalReferences(context.objects, refused),
     ...misplaced(trial, placed),
     ...deadlines.findings(trial),
@@ -162,9 +154,7 @@ function whyNotStarted(trial: Trial, object: KubeObject): string | null {
     metadata: { name, namespace, labels, annotations },
     spec: { ...spec, volumes },
   };
-  const answer = trial.kubectl({ kind: "create", objects: [pod], dryRun: true });
-  trial.cluster.runUntil(() => answer() !== null, APPLY_MS, 200);
-  const response = answer();
+  const [response] = trial.perform([{ kind: "create", objects: [pod], dryRun: true }], APPLY_MS, 200);
   // The workload's own pods have other names.
   if (response?.kind !== "failed" || response.status.reason === "AlreadyExists") return reason;
   return `${reason}: ${response.status.message}`;
@@ -208,15 +198,11 @@ export function applyObjects(
   objects: readonly KubeObject[],
   prepare = (object: KubeObject) => object,
 ): ReadonlyMap<KubeObject, string> {
-  const inOrder = inInstallOrder(objects as unknown as readonly ManifestSpec[]) as unknown as readonly KubeObject[];
-  const answers = inOrder.map((object) => ({
-    object,
-    answer: trial.kubectl({ kind: "apply", objects: [prepare(object) as unknown as ManifestSpec] }),
-  }));
-  trial.cluster.runUntil(() => answers.every(({ answer }) => answer() !== null), APPLY_MS, 200);
+  const inOrder = inInstallOrder(objects);
+  const commands = inOrder.map((one) => ({ kind: "apply", objects: [{ ...prepare(one) }] }) as const);
   const refused = new Map<KubeObject, string>();
-  for (const { object, answer } of answers) {
-    const response = answer();
+  for (const [i, response] of trial.perform(commands, APPLY_MS, 200).entries()) {
+    const object = inOrder[i]!;
     if (response?.kind === "failed") refused.set(object, response.status.message);
     else if (response?.kind !== "done") refused.set(object, "the API gives no answer");
   }

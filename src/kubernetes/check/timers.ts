@@ -1,7 +1,9 @@
 /** Computes how long a cluster may show no change while a timer that the manifests set is still running. */
 import { sleepOf } from "../../../models/machinery/commands.ts";
-import type { Container, KubeObject, Pod, PodSpec, Probe } from "../../../models/machinery/kinds/index.ts";
+import type { Container, KubeObject, Pod, PodSpec } from "../../../models/machinery/kinds/index.ts";
 import { isPodReady, isPodTerminal } from "../../../models/machinery/pods.ts";
+import { sumBy } from "../../engine/simulator/collections.ts";
+import { probeSecondsOf } from "../cluster/driver/workloads.ts";
 import { podSpecOf } from "../cluster/manifests/index.ts";
 
 /** The longest timer that the simulation waits for. A longer one is treated as never expiring. */
@@ -12,21 +14,12 @@ const RESCHEDULING_SECONDS = 300;
 /** The longest time that the probes and hooks of a workload's pod take to make it ready. */
 export function startTimerSeconds(object: KubeObject): number {
   const { containers = [], initContainers = [] } = podSpecOf(object) ?? {};
-  const sum = initContainers.reduce((seconds, container) => seconds + timerOf(container), 0);
-  return Math.min(TIMER_SECONDS_MAX, sum + Math.max(0, ...containers.map(timerOf)));
+  return Math.min(TIMER_SECONDS_MAX, sumBy(initContainers, timerOf) + Math.max(0, ...containers.map(timerOf)));
 }
 
-function timerOf({ startupProbe, readinessProbe, lifecycle }: Container): number {
-  const { sleep, exec } = lifecycle?.postStart ?? {};
-  return (
-    probeSeconds(startupProbe) + probeSeconds(readinessProbe) + (sleep?.seconds ?? sleepOf(exec?.command ?? []) / 1e6)
-  );
-}
-
-function probeSeconds(probe: Probe | undefined): number {
-  if (probe === undefined) return 0;
-  const { initialDelaySeconds = 0, periodSeconds = 10, successThreshold = 1 } = probe;
-  return initialDelaySeconds + (successThreshold + 1) * periodSeconds;
+function timerOf(container: Container): number {
+  const { sleep, exec } = container.lifecycle?.postStart ?? {};
+  return probeSecondsOf(container) + (sleep?.seconds ?? sleepOf(exec?.command ?? []) / 1e6);
 }
 
 /**

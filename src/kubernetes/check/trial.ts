@@ -68,6 +68,13 @@ export class Trial {
     return () => this.#answers.get(id) ?? null;
   }
 
+  /** Sends kubectl commands, and runs until all have an answer or `limitMs` has passed. Returns those answers. */
+  perform(commands: readonly KubectlCommand[], limitMs: number, everyMs?: number): (KubectlResponse | null)[] {
+    const answers = commands.map((command) => this.kubectl(command));
+    this.cluster.runUntil(() => answers.every((answer) => answer() !== null), limitMs, everyMs);
+    return answers.map((answer) => answer());
+  }
+
   losePower(host: string): void {
     this.#powerFailures.push({ host, fault: this.cluster.inject("nodeLost", { node: host }) });
   }

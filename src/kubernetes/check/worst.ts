@@ -18,11 +18,9 @@ export function worstFiguresOf<K extends keyof Figures>(
   const all = new Map<string, Map<string, Figures[K]>>();
   for (const result of incidents)
     for (const figures of result[of] as readonly Figures[K][]) {
-      const name = subjectName(figures);
-      const known = all.get(name) ?? new Map<string, Figures[K]>();
+      const known = all.getOrInsert(subjectName(figures), new Map());
       const worst = known.get(result.incident);
       if (worst === undefined || isWorse(badness(figures), badness(worst))) known.set(result.incident, figures);
-      all.set(name, known);
     }
   return [...all].map(([name, known]) => ({ name, byIncident: [...known] }));
 }

@@ -221,16 +221,10 @@ export class AdviceSimulator {
 /** The number of workloads whose advice is tried again without that of the others. Each attempt starts a cluster. */
 const RETRIES_MAX = 2;
 
-function measuredClusterOf(
-  calm: ModelledState,
-  { objects: read, statements = [] }: Checked["manifests"],
-): MeasuredCluster {
-  const objects = read.map(({ object }) => object);
-  return {
-    trial: calm.trial,
-    watched: subjectsToMeasure(calm, objects),
-    workloads: servedWorkloads(objects, statements),
-  };
+function measuredClusterOf(calm: ModelledState, manifests: Checked["manifests"]): MeasuredCluster {
+  const objects = manifests.objects.map(({ object }) => object);
+  const workloads = servedWorkloads(objects, manifests.statements ?? []);
+  return { trial: calm.trial, watched: subjectsToMeasure(calm, manifests), workloads };
 }
 
 function obstructed(incident: string, obstacle: string): RemedyOutcome {

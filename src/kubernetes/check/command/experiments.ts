@@ -23,22 +23,18 @@ const EXPERIMENTS_PER_THREAD = 12;
  */
 export async function runExperiments(
   steady: SteadyState,
-  {
-    manifests,
-    nodes,
-    incidents,
-    isFilmed: recordsHistory,
-  }: Omit<ExperimentsTask, "incidents" | "taken"> & { readonly incidents: readonly Incident[] },
+  given: Omit<ExperimentsTask, "incidents" | "taken"> & { readonly incidents: readonly Incident[] },
   workers = availableParallelism(),
   tell: (incident: string, target: string) => void = () => {},
 ): Promise<readonly IncidentResult[]> {
-  const experiments = planExperiments(steady, manifests, incidents, recordsHistory);
+  const { manifests, nodes, incidents, isFilmed } = given;
+  const experiments = planExperiments(steady, manifests, incidents, isFilmed);
   const otherThreads = Math.min(workers, Math.floor(experiments.length / EXPERIMENTS_PER_THREAD)) - 1;
   const results = new Map<number, IncidentResult>();
   const taken = new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT);
   const pool = otherThreads > 0 ? new WorkerPool({ workers: otherThreads, suites: [] }) : null;
   try {
-    const task = { manifests, nodes, incidents: incidents.map(({ name }) => name), isFilmed: recordsHistory, taken };
+    const task = { manifests, nodes, incidents: incidents.map(({ name }) => name), isFilmed, taken };
     // If a worker fails, the experiments that it has taken are repeated in this thread below.
     const others = Array.from({ length: Math.max(0, otherThreads) }, () => runShare(pool!, task).catch(() => []));
     for (const [i, result] of runUnclaimedExperiments(experiments, taken, tell)) {

@@ -71,19 +71,12 @@ function movableIn(check: LimitedCheck, domain: Domain): readonly Workload[] {
   const isInBaseline = (name: string) =>
     baseline !== null &&
     findings.some((one) => rules.includes(one.id) && displayName(one) === name && isKnownTo(baseline, one));
-  return watchedIn(calm, check).workloads.filter(({ object, name: objectName, wanted }) => {
+  return subjectsToMeasure(calm, check.manifests).workloads.filter(({ object, name: objectName, wanted }) => {
     const name = displayName(objectName);
     const isMovable = wanted > 1 && object.kind !== "DaemonSet" && !placed.includes(name);
     const isAccepted = isHarmless(manifests.statements ?? [], name, domain.rule) || isInBaseline(name);
     return programs.has(name) && isMovable && !isForcedApart(object, domain.label) && !isAccepted;
   });
-}
-
-function watchedIn(steady: ModelledState, { manifests }: LimitedCheck): MeasuredSubjects {
-  return subjectsToMeasure(
-    steady,
-    manifests.objects.map(({ object }) => object),
-  );
 }
 
 interface Setting {
@@ -134,7 +127,7 @@ function firstObjections(
   home: IncidentTarget,
   { check, steady, incidents }: Setting,
 ): ReadonlyMap<Workload, Objection> {
-  const watched = watchedIn(steady, check);
+  const watched = subjectsToMeasure(steady, check.manifests);
   const names = watched.workloads.map(({ name }) => name);
   const hitsHome = (target: IncidentTarget) =>
     target.nodes.some((node) => home.nodes.includes(node)) ||

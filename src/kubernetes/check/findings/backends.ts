@@ -79,11 +79,8 @@ export const calledServices: Rule = (context) =>
             ? `Service ${namespace}/${name}, which does not exist`
             : `port ${port} of Service ${namespace}/${name}, which has no such port`;
         const fix = "name an existing Service and one of its ports";
-        if (!found.has(key))
-          found.set(
-            key,
-            finding(caller, "no-backend", "warning", { field, key, text: `calls ${target}: ${effect}`, fix }),
-          );
+        const text = `calls ${target}: ${effect}`;
+        found.getOrInsert(key, finding(caller, "no-backend", "warning", { field, key, text, fix }));
       }
       return [...found.values()];
     });

@@ -357,10 +357,7 @@ class FixExperiments {
     units: readonly FixTarget[],
     incident: Incident,
   ): Generator<IncidentResult> {
-    const watched = subjectsToMeasure(
-      calm,
-      objectsOf(manifests, units).map(({ object }) => object),
-    );
+    const watched = subjectsToMeasure(calm, { objects: objectsOf(manifests, units) });
     const names = watched.workloads.map(({ name }) => name);
     for (const target of targetsOf(incident, calm.trial, names)) {
       this.#tell(incident.name, target.name);

@@ -13,10 +13,10 @@ import { backendService, backendsOf, hasBackends } from "../../cluster/driver/in
 import { displayNameOf } from "../../cluster/driver/names.ts";
 import { desiredPodCount, podSpecOf } from "../../cluster/manifests/index.ts";
 import { servicesNeededBy } from "../application/guesses/dependencies.ts";
-import { autoscalerOf, looksLikeStore } from "../application/guesses/replication.ts";
+import { autoscalerOf, looksLikeStore, podCountOf } from "../application/guesses/replication.ts";
 import { hasDisk, localDataOf, startsEmpty } from "../application/guesses/storage.ts";
 import { applicationOf, type Program, type Statement } from "../application/index.ts";
-import { selects } from "../application/selection.ts";
+import { podLabelsOf, selects } from "../application/selection.ts";
 import { isStandIn } from "../input/rollouts.ts";
 import type { Shortfall } from "./needs.ts";
 
@@ -79,7 +79,7 @@ export function servedWorkloads(
   const allServices = objects.filter((one): one is Service => one.kind === "Service");
   return [...programs.values()].map((program) => {
     const { object, quorum } = program;
-    const labels = labelsOf(object);
+    const labels = podLabelsOf(object);
     const isNear = ({ metadata }: KubeObject) => metadata.namespace === object.metadata.namespace;
     const near = objects.filter(isNear);
     const services = allServices.filter((service) => selects(service, object));
@@ -97,7 +97,7 @@ export function servedWorkloads(
     ];
     return {
       object,
-      wanted: Math.max(desiredPodCount(object), autoscaler?.spec.minReplicas ?? 0),
+      wanted: podCountOf(object, objects),
       services,
       budget: budget ?? null,
       autoscaler,
@@ -119,11 +119,6 @@ export function servedWorkloads(
       majority: quorum === null ? 0 : quorum.value.majority - (quorum.value.members - desiredPodCount(object)),
     };
   });
-}
-
-function labelsOf(object: KubeObject): Readonly<Record<string, string>> {
-  const { template } = (object as Deployment).spec;
-  return (object.kind === "Pod" ? object.metadata.labels : template.metadata?.labels) ?? {};
 }
 
 export function selectorOfPods(object: KubeObject): LabelSelector {

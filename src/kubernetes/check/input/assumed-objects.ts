@@ -14,9 +14,10 @@ import { matchesLabels, selectorOf } from "../../../../models/machinery/selector
 import { classOfClaim, hasClass } from "../../../../models/machinery/storage-class.ts";
 import { NO_PROVISIONER } from "../../../../models/machinery/well-known.ts";
 import { allowsManyNodes } from "../../cluster/driver/disks.ts";
-import { displayName, displayNameOf, type ObjectName, objectNameOf } from "../../cluster/driver/names.ts";
+import { displayName, displayNameOf, type ObjectName } from "../../cluster/driver/names.ts";
 import { desiredPodCount, podSpecOf } from "../../cluster/manifests/index.ts";
 import { podMetadataOf, podSpecFieldOf, withPodSpec } from "../../cluster/manifests/pod-specs.ts";
+import { finding } from "../findings/context.ts";
 import type { Finding } from "../result.ts";
 
 /**
@@ -99,14 +100,13 @@ export function adaptedObjects(
   const notes: Finding[] = [];
   const adapted = objects.map((object) => {
     const note: Note = (field, text) =>
-      notes.push({
-        ...objectNameOf(object),
-        id: "field-not-simulated",
-        severity: "note",
-        field,
-        key: field,
-        text: `${field} is not simulated: ${text}`,
-      });
+      notes.push(
+        finding(object, "field-not-simulated", "note", {
+          field,
+          key: field,
+          text: `${field} is not simulated: ${text}`,
+        }),
+      );
     if (object.kind === "Service") return withoutAddress(object as Service);
     if (object.kind === "Secret") return withoutType(object as Secret);
     if (object.kind === "ConfigMap" && !isForApply) return withoutValues(object as ConfigMap);

@@ -6,6 +6,7 @@ import type {
   PodDisruptionBudget,
   Service,
 } from "../../../../models/machinery/kinds/index.ts";
+import { withMeta } from "../../../../models/machinery/meta.ts";
 import { matchesLabels, selectorOf } from "../../../../models/machinery/selectors.ts";
 import { SERVING_KINDS } from "../../cluster/driver/workloads.ts";
 import { podMetadataOf, podSpecOf } from "../../cluster/manifests/pod-specs.ts";
@@ -24,12 +25,8 @@ export function misplacedIn(
       const selected = workloads.filter((workload) => wouldSelect(object, workload));
       const [namespace, ...others] = new Set(selected.map(({ metadata }) => metadata.namespace));
       if (namespace === undefined || namespace === object.metadata.namespace || others.length > 0) return [];
-      return { object, intended: inNamespace(object, namespace), selected };
+      return { object, intended: withMeta(object, { namespace }), selected };
     });
-}
-
-function inNamespace<O extends KubeObject>(object: O, namespace = "default"): O {
-  return { ...object, metadata: { ...object.metadata, namespace } };
 }
 
 /** Whether an object would apply to a workload if both were in one namespace. */
@@ -44,7 +41,7 @@ function wouldSelect(object: KubeObject, workload: KubeObject): boolean {
     case "Service":
       return (
         SERVING_KINDS.includes(workload.kind) &&
-        selects(inNamespace(object as Service, workload.metadata.namespace), workload)
+        selects(withMeta(object as Service, { namespace: workload.metadata.namespace ?? "default" }), workload)
       );
     case "HorizontalPodAutoscaler": {
       const { kind, name } = (object as HorizontalPodAutoscaler).spec.scaleTargetRef;

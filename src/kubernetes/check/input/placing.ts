@@ -39,8 +39,7 @@ export function validPlacements(
 export function placePods(trial: Trial, placements: readonly Placement[], readyMs: number): void {
   if (placements.length === 0) return;
   const perform = (commands: readonly Parameters<Trial["kubectl"]>[0][]) => {
-    const answers = commands.map((command) => trial.kubectl(command));
-    trial.cluster.runUntil(() => answers.every((answer) => answer() !== null), ANSWER_MS, 200);
+    trial.perform(commands, ANSWER_MS, 200);
     // The scheduler has to hear of it.
     trial.run(200);
   };

@@ -2,7 +2,9 @@ import { isObject } from "../../../../models/kernel/index.ts";
 import type { HorizontalPodAutoscaler, KubeObject, Service } from "../../../../models/machinery/kinds/index.ts";
 import { ROLLOUT_HASH_LABEL } from "../../../../models/machinery/well-known.ts";
 import { displayName, displayNameOf, type ObjectName, objectNameOf } from "../../cluster/driver/names.ts";
+import { valueAt } from "../../cluster/manifests/documents.ts";
 import { refusalOf } from "../../cluster/manifests/index.ts";
+import { finding } from "../findings/context.ts";
 import type { Finding } from "../result.ts";
 import type { LeftOut } from "./types.ts";
 
@@ -29,7 +31,7 @@ export function isStandIn({ metadata }: KubeObject): boolean {
 }
 
 function fieldsAt(value: unknown, ...path: readonly string[]): Fields {
-  const found = path.reduce((at, name) => (isObject(at) ? at[name] : undefined), value);
+  const found = valueAt(value, ...path);
   return isObject(found) ? found : {};
 }
 
@@ -103,14 +105,8 @@ function deploymentFor(rollout: KubeObject, holder: KubeObject | undefined): Kub
 }
 
 function notesOnStrategy(rollout: KubeObject): readonly Finding[] {
-  const note = (field: string, text: string): readonly Finding[] => [
-    {
-      ...objectNameOf(rollout),
-      id: "field-not-simulated",
-      severity: "note",
-      field,
-      text: `${field} is not simulated: ${text}`,
-    },
+  const note = (field: string, text: string) => [
+    finding(rollout, "field-not-simulated", "note", { field, text: `${field} is not simulated: ${text}` }),
   ];
   if ("blueGreen" in fieldsAt(rollout, "spec", "strategy"))
     return note(
