@@ -16,17 +16,18 @@ export class CampaignWorkers {
   #pool: WorkerPool | undefined;
 
   /**
-   * Starts the workers before the campaign is planned, unless their number or their coverage settings depend on the plan.
+   * Starts the workers before the campaign is planned, unless their coverage settings depend on the plan. If their number
+   * does, only one of them starts.
    *
    * @param builtIn the names of the built-in suites that the campaign runs
    */
   startEarly(modules: readonly string[], builtIn: readonly string[], options: StartOptions): void {
     const { workers = availableParallelism(), runs = Number.POSITIVE_INFINITY, shard, scenario, coverage } = options;
     const mayNeedFewer = scenario !== undefined || runs / (shard?.of ?? 1) < workers;
-    if (coverage === true || (workers > 1 && mayNeedFewer)) return;
+    if (coverage === true) return;
     // A temporary cache must come from this thread, because a worker would never remove one of its own.
     if (lastingCacheDirectory("node") === null) return;
-    this.#pool = new WorkerPool({ workers, suites: modules });
+    this.#pool = new WorkerPool({ workers, workersAtFirst: mayNeedFewer ? 1 : workers, suites: modules });
     this.#pool.preload(builtIn);
   }
 

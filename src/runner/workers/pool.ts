@@ -27,6 +27,8 @@ export interface PoolOptions {
   readonly workersMax?: number | undefined;
   /** The user's modules that define suites. */
   readonly suites: readonly string[];
+  /** The number of threads that start at once. The others start when a task needs them. */
+  readonly workersAtFirst?: number;
   readonly real?: Variant["real"];
   /** The known findings. A violation that they explain is not reported as a violation. */
   readonly findings?: readonly PatchedFinding[];
@@ -83,7 +85,16 @@ export class WorkerPool implements TaskRunner {
   #preloading: Promise<unknown> = Promise.resolve();
 
   /** @throws UsageError when the settings for coverage cannot be read */
-  constructor({ workers, workersMax = workers, suites, real, findings = [], coverage = false }: PoolOptions) {
+  constructor(options: PoolOptions) {
+    const {
+      workers,
+      workersAtFirst = workers,
+      workersMax = workers,
+      suites,
+      real,
+      findings = [],
+      coverage = false,
+    } = options;
     this.#workers = workers;
     this.#code = { suites, real };
     this.#workersMax = Math.max(workers, workersMax);
@@ -91,8 +102,9 @@ export class WorkerPool implements TaskRunner {
     const workerData: WorkerData = { suites, real, findings, ...(this.coverage && { coverage: this.coverage }) };
     this.#piscina = new Piscina({
       filename: fileURLToPath(new URL("./worker.mjs", import.meta.url)),
-      minThreads: workers,
+      minThreads: workersAtFirst,
       maxThreads: workers,
+      idleTimeout: Number.POSITIVE_INFINITY,
       workerData,
       // A thread that inherited this flag would wait for a debugger of its own.
       ...(process.execArgv.some((flag) => flag.startsWith("--inspect-brk")) && { execArgv: [] }),
@@ -114,10 +126,12 @@ export class WorkerPool implements TaskRunner {
     this.#workers = Math.min(this.#workers, workers);
   }
 
-  /** Lets all workers load built-in suites, even while this thread is busy. {@link load} reports their errors. */
+  /** Lets the first workers load built-in suites, even while this thread is busy. {@link load} reports their errors. */
   preload(names: readonly string[]): void {
     const task = preloadingCall(names);
-    this.#preloading = Promise.allSettled(Array.from({ length: this.workers }, () => this.run("call", task)));
+    this.#preloading = Promise.allSettled(
+      Array.from({ length: this.#piscina.minThreads }, () => this.run("call", task)),
+    );
   }
 
   /** Replaces the known findings of the options, for a pool that has started before they were read. */

@@ -64,7 +64,7 @@ export function sourceCache() {
 
 /**
  * Loads the main entry point, which nearly every module of a user imports. That is much faster before any hooks are
- * registered. Programs and operators are left to be loaded on demand.
+ * registered, and before the inputs of that module are recorded. Programs and operators are left to be loaded on demand.
  */
 export async function preloadEntry() {
   if (isPreloaded) return;
@@ -91,8 +91,8 @@ export async function acceptProjectOf(file) {
   const hasTypeScript = tsconfig !== undefined || leadsToTypeScript(file, new Set());
   const installed = isCheckout ? null : installationFor(file);
   if (installed !== null && installed !== ownPackage()) assertReplaceable(installed, file);
-  else if (installed !== null && !hasTypeScript) return;
   await preloadEntry();
+  if (installed !== null && installed === ownPackage() && !hasTypeScript) return;
   if (tsconfig === OWN_TSCONFIG) return register(tsconfig);
   // Hooks that are registered first are called last, so tsx gets the results of these.
   if (!hasHooks) registerHooks("./project-hooks.mjs");
