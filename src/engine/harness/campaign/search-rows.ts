@@ -56,9 +56,9 @@ export function describeRun(
 }
 
 /** Adds up the rows with the same name. Their hashes are added too, so the order of batches and shards does not matter. */
-export function addSearchRows(added: readonly SearchRow[], rows: readonly SearchRow[] = []): readonly SearchRow[] {
-  const byName = new Map(rows.map((row) => [row.name, row]));
-  for (const row of added) {
+export function addSearchRows(rows: readonly SearchRow[]): readonly SearchRow[] {
+  const byName = new Map<string, SearchRow>();
+  for (const row of rows) {
     const { attempts, events, wallSeconds, hash } = byName.get(row.name) ?? NO_ATTEMPTS;
     const screened = (byName.get(row.name)?.screened ?? 0) + (row.screened ?? 0);
     byName.set(row.name, {
