@@ -131,7 +131,7 @@ export class LocalServer {
       throw new ListenError(port, code === "EADDRINUSE" ? "another program uses this port" : message);
     });
     // The server must survive a connection that it fails to accept.
-    this.#gate.once("error", () => {});
+    this.#gate.on("error", () => {});
     return (this.#gate.address() as AddressInfo).port;
   }
 
