@@ -84,6 +84,10 @@ describe.skipIf(CHROMIUM === "")("the pages of the packed package", () => {
   let project: InstalledProject;
   useBrowser((opened) => (page = opened));
   beforeAll(async () => {
+    // A browser that has only ES2025 lacks these methods.
+    await page.addInitScript(
+      "for (const { prototype } of [Map, WeakMap]) delete prototype.getOrInsert, delete prototype.getOrInsertComputed;",
+    );
     project = await InstalledProject.create();
     for (const [name, text] of Object.entries(FILES)) project.write(name, text);
     const manual = MANUAL.map((path) => readFileSync(join(PROJECT_ROOT, path), "utf8")).join("");
