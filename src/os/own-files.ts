@@ -1,12 +1,12 @@
 /**
  * Reads seatrial's own sources and scenarios. A package has them only in archives, but they keep the paths that they have
- * in a checkout. For all other paths, these functions ask the disk.
+ * in a checkout. A file on the disk takes precedence, so these functions also work for all other paths.
  */
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { basename, dirname, join, resolve, sep } from "node:path";
 import { fileURLToPath } from "node:url";
 import { type ParsedTarFileItem, parseTar } from "nanotar";
-import { isDirectory } from "./files.ts";
+import { canonicalPath, isDirectory, isFile } from "./files.ts";
 
 /** Whether seatrial runs from the published package, which has its compiled modules in `dist`. */
 export const IS_COMPILED = import.meta.url.endsWith(".js");
@@ -47,15 +47,24 @@ function openArchive(folder: string): Archive {
   });
 }
 
-function archiveOf(path: string): Archive | undefined {
+/** Returns the archive that may have a path, and that path without links. */
+function lookUp(path: string): (Archive & { readonly key: string }) | undefined {
   if (!IS_COMPILED) return undefined;
-  const name = ARCHIVED_FOLDERS.find((one) => (resolve(path) + sep).startsWith(join(PROJECT_ROOT, one, sep)));
-  return name === undefined ? undefined : openArchive(name);
+  const absolute = resolve(path);
+  const key = absolute.startsWith(PROJECT_ROOT + sep) ? absolute : canonicalPath(absolute);
+  const folder = ARCHIVED_FOLDERS.find((one) => (key + sep).startsWith(join(PROJECT_ROOT, one, sep)));
+  return folder === undefined ? undefined : { ...openArchive(folder), key };
 }
 
-/** Returns the text of a file, or undefined if it is not in an archive of the package. */
+/** Returns the text with which a file was packed, or undefined if it is in no archive of the package. */
+export function packedText(path: string): string | undefined {
+  const archive = lookUp(path);
+  return archive?.files.get(archive.key)?.text;
+}
+
+/** Returns the text of a file if only an archive of the package has it. */
 export function archivedText(path: string): string | undefined {
-  return archiveOf(path)?.files.get(resolve(path))?.text;
+  return IS_COMPILED && !existsSync(path) ? packedText(path) : undefined;
 }
 
 /** Returns a file that describes the code of a package, such as a source map, by its path in `dist`. */
@@ -73,16 +82,25 @@ export function readOwnFile(path: string): string {
 }
 
 export function pathExists(path: string): boolean {
-  return archiveOf(path)?.files.has(resolve(path)) === true || isFolder(path) || existsSync(path);
+  return existsSync(path) || isSourceFile(path) || isFolder(path);
+}
+
+export function isSourceFile(path: string): boolean {
+  const archive = existsSync(path) ? undefined : lookUp(path);
+  return archive?.files.has(archive.key) ?? isFile(path);
 }
 
 export function isFolder(path: string): boolean {
-  return archiveOf(path)?.folders.has(resolve(path)) === true || isDirectory(path);
+  const archive = existsSync(path) ? undefined : lookUp(path);
+  return archive?.folders.has(archive.key) ?? isDirectory(path);
 }
 
 /** Returns the names of the files and folders in a folder, sorted. */
 export function namesIn(folder: string): readonly string[] {
-  return [...(archiveOf(folder)?.folders.get(resolve(folder)) ?? readdirSync(folder))].sort();
+  const archive = lookUp(folder);
+  const archived = archive?.folders.get(archive.key);
+  const onDisk = archived === undefined || existsSync(folder) ? readdirSync(folder) : [];
+  return [...new Set([...onDisk, ...(archived ?? [])])].sort();
 }
 
 /** Returns the absolute paths of all files and folders below a folder. */

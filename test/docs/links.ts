@@ -17,12 +17,14 @@ export function deadLinks(pages: readonly Page[], paths: readonly string[]): str
 }
 
 /**
- * The same for the package. A link may lead into the folders that the package has as archives. The README and
+ * The same for the package. A link may lead into the folders that the package has as archives, unless it leads from
+ * the manual to a README. The README and
  * ARCHITECTURE.md are read in a checkout, and may link to any code.
  */
 export function deadPackageLinks(pages: readonly Page[], paths: readonly string[]): string[] {
   const isArchived = (link: string) => {
     const [page = "", target = ""] = link.split(": ");
+    if (page.startsWith("docs/") && target.includes("README.md")) return false;
     return /^(models|properties|scenarios|src|upstream\/findings)\//.test(posix.join(posix.dirname(page), target));
   };
   return deadLinks(pages, paths).filter(

@@ -1,19 +1,39 @@
-import { mkdirSync, rmSync } from "node:fs";
+/** The sources and scenarios that a package has in archives. */
+import { mkdirSync, renameSync, symlinkSync } from "node:fs";
 import { expect, test } from "vitest";
 import { InstalledProject } from "../package.ts";
 
-test("the installed package refuses to run while it has an unpacked source of a model, whose edit it would ignore", async () => {
+test("the installed package refuses to run until an edit of a model's unpacked source is undone", async () => {
   const project = await InstalledProject.create();
   const models = "node_modules/seatrial/models";
-  const replay = "replay --suite raft --seed 1 --run 0";
   mkdirSync(project.at(models), { recursive: true });
-  const unpack = ["-xzf", "node_modules/seatrial/dist/archives/models.tar.gz", "-C", models, "raft/step.ts"];
-  expect(project.run("tar", unpack).status).toBe(0);
+  expect(project.run("tar", ["-xzf", "node_modules/seatrial/dist/archives/models.tar.gz", "-C", models]).status).toBe(
+    0,
+  );
+  const file = `${models}/raft/step.ts`;
+  const source = project.read(file);
+  const replay = "replay --suite raft --seed 1 --run 0";
+  project.write(file, source.replace("===", "!=="));
   for (const command of ["run raft --runs 1 --no-corpus --workers 1", replay])
     expect(project.seatrial(command.split(" "))).toMatchObject({
       status: 2,
-      stderr: expect.stringContaining(`${models}/raft/step.ts: an installed seatrial runs compiled code`),
+      stderr: expect.stringContaining(`${file}: edited`),
     });
-  rmSync(project.at(models, "raft/step.ts"));
+  project.write(file, source);
   expect(project.seatrial(replay.split(" ")).status).toBe(0);
+});
+
+test("an archived scenario is found through a link, and a scenario on the disk takes precedence", async () => {
+  const project = await InstalledProject.create();
+  // pnpm installs packages in this way.
+  renameSync(project.at("node_modules/seatrial"), project.at("node_modules/.stored"));
+  symlinkSync(".stored", project.at("node_modules/seatrial"));
+  const folder = "node_modules/seatrial/scenarios/raft";
+  const replay = ["replay", `${folder}/bridge-without-prevote.yaml`];
+  expect(project.seatrial(replay).status).toBe(0);
+  project.write(replay[1]!, "suite: [");
+  expect(project.seatrial(replay)).toMatchObject({ status: 2, stderr: expect.stringContaining("not well-formed") });
+  renameSync(project.at(replay[1]!), project.at(folder, "added.yaml"));
+  const campaign = project.seatrial("run raft --runs 1 --seed 1".split(" "));
+  expect(campaign).toMatchObject({ status: 2, stderr: expect.stringContaining("added.yaml") });
 });

@@ -13,7 +13,7 @@ import { renderFindings } from "../../engine/reporters/text.ts";
 import { sumBy } from "../../engine/simulator/collections.ts";
 import { displayPath } from "../../os/files.ts";
 import { CampaignReports } from "../../runner/campaign/reports.ts";
-import { readSource } from "../../runner/coverage/sources.ts";
+import { measuredSourceOf } from "../../runner/coverage/sources.ts";
 import { manualPath, VERSION } from "../../runner/files/project.ts";
 import { UsageError } from "../../runner/files/usage-error.ts";
 import { assertWritable } from "../../runner/files/writing.ts";
@@ -114,7 +114,7 @@ function testAndReport(
     const verdict = mutationVerdictOf(result);
     // Stryker's format cannot say that mutants are missing.
     const isWhole = verdict !== "interrupted" && comparison === undefined;
-    const html = renderCampaignPage(baseline.result, { mutation: result, sourceOf: readSource, linkTo });
+    const html = renderCampaignPage(baseline.result, { mutation: result, sourceOf: measuredSourceOf, linkTo });
     const written = [
       output.write(page, html) && page,
       isWhole && output.write(json, renderStrykerReport(result, VERSION, baseline.result)) && json,

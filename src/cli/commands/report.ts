@@ -9,7 +9,7 @@ import { NO_COLORS } from "../../engine/reporters/text.ts";
 import { CampaignReports, type ReportingOptions } from "../../runner/campaign/reports.ts";
 import { mergeResults, readResult } from "../../runner/campaign/results.ts";
 import { continueSeries, seriesOf, withUnreplayed } from "../../runner/campaign/series.ts";
-import { readSource } from "../../runner/coverage/sources.ts";
+import { measuredSourceOf } from "../../runner/coverage/sources.ts";
 import { UsageError } from "../../runner/files/usage-error.ts";
 import { unknownSuite } from "../../runner/loader/suites.ts";
 import { commandLine, OutputFiles } from "../../runner/scenarios/failure-files.ts";
@@ -59,7 +59,7 @@ export async function reportCommand(
     if (format === "html") return reports.page(result, out ?? "campaign.html");
     if (format !== "text") return reports.file(format, result);
     const shown = withSuites(result, options.suite);
-    const details = options.verbose === true ? `${renderCoverage(shown, readSource)}\n` : "";
+    const details = options.verbose === true ? `${renderCoverage(shown, measuredSourceOf)}\n` : "";
     const paint = out === undefined ? colorsFor(process.stdout) : NO_COLORS;
     const commands = { details: typed && commandLine("report", ...typed.without("out", "verbose"), "--verbose") };
     return details + reports.text(result, shown, paint, { page, commands });

@@ -1,10 +1,11 @@
+/** A failure file as a known finding. It has no fix, so it explains only the violations that it describes. */
 import { resolve } from "node:path";
 import { failureFormat } from "../../engine/formats/scenario.ts";
 import { describeCover, type RecordedBug } from "../../engine/harness/edits/recorded-bugs.ts";
 import { type Failure, FailureSchema } from "../../engine/harness/results/failure.ts";
 import type { AnySuite } from "../../engine/harness/suite/suite.ts";
 import { propertyNameIn } from "../../engine/narration/property-names.ts";
-import { isFolder, pathExists, readSource } from "../../os/own-files.ts";
+import { isSourceFile, readSource } from "../../os/own-files.ts";
 import type { SourceDocument } from "../files/document.ts";
 import { libraryRoots } from "../files/project.ts";
 import { scenarioDigest } from "../scenarios/compact.ts";
@@ -63,7 +64,7 @@ function lacksFunction({ function: recorded }: RecordedBug): boolean {
   if (recorded === null) return false;
   const file = libraryRoots()
     .map((root) => resolve(root, recorded.file))
-    .find((path) => pathExists(path) && !isFolder(path));
+    .find(isSourceFile);
   const words: readonly string[] = file === undefined ? [] : readSource(file).split(/[^\p{ID_Continue}$#]+/u);
   return file === undefined || (recorded.name !== "" && !words.includes(recorded.name));
 }

@@ -4,7 +4,7 @@ import { realOf } from "../../engine/harness/edits/variant.ts";
 import { type FileCoverage, mergeCodeCoverage } from "../../engine/harness/results/code-coverage.ts";
 import type { CampaignResult } from "../../engine/harness/results/result.ts";
 import type { AnySuite } from "../../engine/harness/suite/suite.ts";
-import { readSource as readFileOrArchive } from "../../os/own-files.ts";
+import { readSource } from "../../os/own-files.ts";
 import { SCRIPT } from "../change/revision/changes.ts";
 import { findRoles } from "../change/roles.ts";
 import type { LoadedCode, Roles } from "../change/units/executed.ts";
@@ -13,7 +13,7 @@ import { countsByLine, fillLayout, toCoverage } from "../coverage/hits.ts";
 import { analyzeSource, layoutOf } from "../coverage/instrument.ts";
 import { FileSelection } from "../coverage/selection.ts";
 import { type CoverageSettings, readCoverageSettings } from "../coverage/settings.ts";
-import { hashSource, locateSource, readSource, type SourceFile } from "../coverage/sources.ts";
+import { hashSource, locateSource, measuredSourceOf, type SourceFile } from "../coverage/sources.ts";
 import { traceProject } from "../loader/imports.ts";
 import { outsidePromiseJobs } from "../scenarios/outside-promises.ts";
 import type { WorkerPool } from "../workers/pool.ts";
@@ -82,7 +82,7 @@ export function createCoverageMeter(
 /** Leaves out the lines of a file that belong only to the test, such as those of conditions and of generators of requests. */
 function withoutTestLines(record: FileCoverage, { withTests, isTest }: Roles): FileCoverage {
   const file = locateSource(record);
-  const source = withTests.includes(file) ? readSource(record) : null;
+  const source = withTests.includes(file) ? measuredSourceOf(record) : null;
   if (source === null) return record;
   const { layout, regions } = analyzeSource({ ...record, file }, source).probes;
   const ofCode = new Set(regions.filter((region) => !isTest(file, region)).map(({ counter }) => counter));
@@ -223,7 +223,7 @@ function uncovered(files: readonly SourceFile[], measured: readonly FileCoverage
 }
 
 function withoutHits(file: SourceFile): FileCoverage {
-  const source = readFileOrArchive(file.file);
+  const source = readSource(file.file);
   try {
     return fillLayout(layoutOf(file, source));
   } catch (error) {

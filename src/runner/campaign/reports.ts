@@ -23,7 +23,7 @@ import { renderSeriesMarkdown, renderSeriesText } from "../../engine/reporters/s
 import * as text from "../../engine/reporters/text.ts";
 import { describeFsError, displayPath } from "../../os/files.ts";
 import { describeLoss, lossesOf } from "../change/losses/losses.ts";
-import { readSource } from "../coverage/sources.ts";
+import { measuredSourceOf } from "../coverage/sources.ts";
 import { manualPath } from "../files/project.ts";
 import { UsageError } from "../files/usage-error.ts";
 import { isReplaceable, stalePathOf, writeAtomically } from "../files/writing.ts";
@@ -104,7 +104,7 @@ export class CampaignReports {
     const folder = reports === "reports" ? [] : ["--reports", reports];
     const details = this.#isSaved ? commandLine("report", ...folder, "--verbose") : commands.details;
     const coverage =
-      shown === null ? undefined : renderCoverageSummary(shown, { ...layout, sourceOf: readSource, details });
+      shown === null ? undefined : renderCoverageSummary(shown, { ...layout, sourceOf: measuredSourceOf, details });
     // A new baseline does not help against an unmet threshold.
     const isBelow = unmetThresholds(result, this.#thresholds ?? {}).length > 0;
     const mayRecord = !isBelow && this.#baseline !== undefined && mayReplace(result, this.#baseline);
@@ -130,7 +130,7 @@ export class CampaignReports {
     if (format !== "markdown") return REPORTERS.find(({ name }) => name === format)!.render(result);
     const isShown = this.hasGate || hasCodeCoverage(result);
     const coverage = isShown
-      ? renderCoverageMarkdown(result, { baseline: this.#baseline, sourceOf: readSource })
+      ? renderCoverageMarkdown(result, { baseline: this.#baseline, sourceOf: measuredSourceOf })
       : undefined;
     const series = this.nights.length > 0 ? renderSeriesMarkdown(this.nights) : undefined;
     return markdown.renderMarkdown(result, { coverage, series, manual: manualPath() });
@@ -143,7 +143,12 @@ export class CampaignReports {
    */
   page(result: CampaignResult, file: string): string {
     const linkTo = (path: string) => relative(dirname(file), path).split(sep).map(encodeURIComponent).join("/");
-    return renderCampaignPage(result, { baseline: this.#baseline, nights: this.nights, sourceOf: readSource, linkTo });
+    return renderCampaignPage(result, {
+      baseline: this.#baseline,
+      nights: this.nights,
+      sourceOf: measuredSourceOf,
+      linkTo,
+    });
   }
 
   /**

@@ -8,7 +8,7 @@ import { COUNTERS_GLOBAL } from "../../instrumentation/counters.ts";
 import { renderCoverageFiles } from "./formats.ts";
 import { fillLayout } from "./hits.ts";
 import { instrumentForCoverage, layoutOf } from "./instrument.ts";
-import { hashSource, locateSource, readSource } from "./sources.ts";
+import { hashSource, locateSource, measuredSourceOf } from "./sources.ts";
 
 const FILE: FileCoverage = {
   origin: "project",
@@ -70,6 +70,6 @@ test("the lines that a record lacks are left out, and the other branches keep th
 test("only the source that was measured is read", () => {
   const model = { ...FILE, origin: "seatrial", path: "models/raft/step.ts" } as const;
   const source = readFileSync(locateSource(model), "utf8");
-  expect(readSource({ ...model, sourceHash: hashSource(source) })).toBe(source);
-  expect([readSource(model), readSource(FILE)]).toEqual([null, null]);
+  expect(measuredSourceOf({ ...model, sourceHash: hashSource(source) })).toBe(source);
+  expect([measuredSourceOf(model), measuredSourceOf(FILE)]).toEqual([null, null]);
 });

@@ -11,7 +11,7 @@ import { parseSource } from "../../instrumentation/syntax.ts";
 import { hitsByOffset, hitsInCode, locatorOf, v8CoverageOf } from "./compiled.ts";
 import { hitsByCounter } from "./hits.ts";
 import { analyzeSource } from "./instrument.ts";
-import { locateSource, readSource } from "./sources.ts";
+import { locateSource, measuredSourceOf } from "./sources.ts";
 
 /**
  * Returns the texts of `lcov.info` and `cobertura.xml`, of `coverage-final.json` if there are files of the user, and of
@@ -54,7 +54,7 @@ class TextWriter extends FileWriter {
  */
 async function fromSource(record: FileCoverage): Promise<FileCoverageData | undefined> {
   const file = locateSource(record);
-  const source = record.origin === "project" && record.go === undefined ? readSource(record) : null;
+  const source = record.origin === "project" && record.go === undefined ? measuredSourceOf(record) : null;
   if (source === null) return undefined;
   // Remove the types as Vite does, because that adds statements and functions, such as those of an enum.
   const { transformSync } = await import("oxc-transform");

@@ -9,7 +9,7 @@ import { localBackend } from "../campaign/batches.ts";
 import { collectCoverage, listUnmeasured } from "../campaign/coverage.ts";
 import { loadSuites, suiteNamed } from "../loader/suites.ts";
 import { type PoolOptions, WorkerPool } from "../workers/pool.ts";
-import { readSource } from "./sources.ts";
+import { measuredSourceOf } from "./sources.ts";
 
 const MODULES = ["suites.ts"];
 const before = process.cwd();
@@ -60,7 +60,7 @@ async function measure(
 /** The hits of the first line of a file that has a text. */
 function hitsOf(code: readonly FileCoverage[], path: string, text: string): number | undefined {
   const file = code.find((found) => found.path === path)!;
-  const line = readSource(file)!
+  const line = measuredSourceOf(file)!
     .split("\n")
     .findIndex((found) => found.includes(text));
   return new Map(file.lines).get(line + 1);

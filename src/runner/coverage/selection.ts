@@ -6,6 +6,9 @@ import { isOwnCode, PROJECT_ROOT } from "../files/project.ts";
 import type { CoverageSettings } from "./settings.ts";
 import type { SourceFile } from "./sources.ts";
 
+/** The matcher of c8's `include` and `exclude`. */
+type Matcher = InstanceType<typeof TestExclude>;
+
 const CODE = /(?<!\.d)\.(?:[cm]?[jt]s|[jt]sx)$/;
 const TEST_SUPPORT = /(?:\.test\.ts|\/testing\.ts)$|\/(?:testing|testdata)\//;
 /**
@@ -17,14 +20,19 @@ const ONCE_PER_THREAD = ["models/kernel/interned.ts", "models/kernel/memoized.ts
 /** Decides which files are measured: seatrial's models, and the files of the project. */
 export class FileSelection {
   readonly #settings: CoverageSettings;
-  readonly #inside: TestExclude;
-  readonly #outside: TestExclude;
+  readonly #inside: Matcher;
+  readonly #outside: Matcher;
 
   constructor(settings: CoverageSettings) {
     const { root, include, exclude, extension = [] } = settings;
     // c8's default extensions lack these two.
     const more = extension.includes(".ts") ? [".mts", ".cts"] : [];
-    const options = { cwd: root, include, exclude, extension: [...extension, ...more] };
+    const options = {
+      cwd: root,
+      ...(include && { include: [...include] }),
+      ...(exclude && { exclude: [...exclude] }),
+      extension: [...extension, ...more],
+    };
     this.#settings = settings;
     this.#inside = new TestExclude(options);
     this.#outside = new TestExclude({ ...options, relativePath: false });

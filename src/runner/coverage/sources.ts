@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import { resolve } from "node:path";
 import process from "node:process";
 import type { FileCoverage } from "../../engine/harness/results/code-coverage.ts";
-import { readSource as readFileOrArchive } from "../../os/own-files.ts";
+import { readSource } from "../../os/own-files.ts";
 import { PROJECT_ROOT } from "../files/project.ts";
 
 /** A file whose coverage is measured. */
@@ -23,9 +23,9 @@ export function locateSource({ origin, path }: Pick<FileCoverage, "origin" | "pa
 }
 
 /** The source that was measured; null if the file is missing, or has changed since. */
-export function readSource(file: FileCoverage): string | null {
+export function measuredSourceOf(file: FileCoverage): string | null {
   try {
-    const source = readFileOrArchive(locateSource(file));
+    const source = readSource(locateSource(file));
     return hashSource(source) === file.sourceHash ? source : null;
   } catch {
     return null;

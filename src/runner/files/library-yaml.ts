@@ -1,3 +1,4 @@
+/** Reads seatrial's own thousand scenarios, bugs and findings with js-yaml, which is several times as fast as yaml. */
 import { join, resolve, sep } from "node:path";
 import { CORE_SCHEMA, defineScalarTag, load, NOT_RESOLVED } from "js-yaml";
 import { PROJECT_ROOT } from "./project.ts";

@@ -1,12 +1,11 @@
 /** Finds the sources of places in the chunks of a package. Node would read the maps at every start, so it gets none. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { pathToFileURL } from "node:url";
 import { decode } from "@jridgewell/sourcemap-codec";
 import { lineStartsOf, type SourceMap } from "../../instrumentation/source-map.ts";
 import { buildRecord, IS_COMPILED, PROJECT_ROOT, readSource } from "../../os/own-files.ts";
+import { DIST } from "./chunks.ts";
 
-const DIST = `${pathToFileURL(PROJECT_ROOT).href}/dist/`;
 /** Matches a place in a chunk, after the name of its function if there is one. */
 const FRAME = new RegExp(`(?:(\\w+)( (?:\\[as \\w+\\] )?\\())?(${RegExp.escape(DIST)}[^:?]+):(\\d+):(\\d+)`, "g");
 

@@ -23,7 +23,8 @@ export interface ChunkedModule {
 export type ModuleTable = Readonly<Record<string, ChunkedModule>>;
 
 export const MODULE_TABLE = "modules.json";
-const DIST = `${pathToFileURL(PROJECT_ROOT).href}/dist/`;
+/** The URL of the package's compiled code. */
+export const DIST = `${pathToFileURL(PROJECT_ROOT).href}/dist/`;
 
 let table: ModuleTable | undefined;
 

@@ -4,7 +4,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { loadedSandbox } from "../../engine/harness/suite/sandbox.ts";
 import { filesBelow, isDirectory, pathFrom } from "../../os/files.ts";
-import { SOURCES_HASH } from "../../os/own-files.ts";
+import { archivePath, SOURCES_HASH } from "../../os/own-files.ts";
 import { PROJECT_ROOT } from "../files/project.ts";
 import { type ProjectCode, traceProject } from "./imports.ts";
 
@@ -66,9 +66,11 @@ export function hashSeatrial(root: string): string {
   return hashFiles(root, files);
 }
 
-/** Hashes the compiled code of the package in `root`. */
-export function hashCompiled(root: string): string {
-  return hashFiles(root, sourcesIn(root, "dist"));
+/** Hashes the code of the running package. */
+export function hashCompiled(): string {
+  // Coverage and edits run the archived sources.
+  const archives = ["models", "properties", "src"].map(archivePath);
+  return hashFiles(PROJECT_ROOT, [...sourcesIn(PROJECT_ROOT, "dist"), ...archives.filter(existsSync)]);
 }
 
 function sourcesIn(root: string, name: string): readonly string[] {

@@ -7,8 +7,8 @@ import type { MutatedFile } from "../../engine/harness/results/mutation.ts";
 import type { AnySuite } from "../../engine/harness/suite/suite.ts";
 import { joinNames } from "../../engine/narration/text.ts";
 import { compareText } from "../../engine/simulator/collections.ts";
-import { canonicalPath, displayPath, isFile } from "../../os/files.ts";
-import { pathExists, readSource } from "../../os/own-files.ts";
+import { canonicalPath, displayPath } from "../../os/files.ts";
+import { isSourceFile, pathExists, readSource } from "../../os/own-files.ts";
 import { planCampaign, type RunOptions } from "../commands/run.ts";
 import { planVerification, SEARCH_BYTES_MAX } from "../commands/verify.ts";
 import { findModule, listImports, listModelsOf, listProgramFiles } from "../coverage/files.ts";
@@ -105,7 +105,7 @@ export async function planMutation(given: readonly string[], options: MutateOpti
 function untestedFilesOf({ kills }: EarlierReport, candidates: ReadonlyMap<string, Candidate>): readonly string[] {
   const killed = new Set(kills.map(({ mutant }) => mutant.id));
   return [...new Set(kills.map(({ mutant }) => mutant.file))]
-    .filter(({ file }) => isFile(file) && !candidates.has(realpathSync(file)))
+    .filter(({ file }) => isSourceFile(file) && !candidates.has(canonicalPath(file)))
     .filter((file) => readMutants(file).some(({ id }) => killed.has(id)))
     .map(({ path }) => path);
 }

@@ -6,7 +6,7 @@ import type { Plugin } from "esbuild";
 import { loadedSandbox, type ProgramLocation } from "../../engine/harness/suite/sandbox.ts";
 import type { Redactor } from "../../engine/narration/redactor.ts";
 import { filesBelow, isDirectory, isFile } from "../../os/files.ts";
-import { isFolder, pathExists, readSource } from "../../os/own-files.ts";
+import { isSourceFile, readSource } from "../../os/own-files.ts";
 import { PROJECT_ROOT } from "../files/project.ts";
 import type { PackedSources, SourceFile, SourceFunction } from "../web/code/sources.ts";
 
@@ -140,8 +140,7 @@ export function filesOfRun(
     [...places, ...(WITH_RULES.test(name) ? [{ prefix: "", root: PROJECT_ROOT }] : [])]
       .map(({ prefix, root }) => ({ name, prefix, root, path: resolve(root, name.slice(prefix.length)) }))
       .filter(
-        ({ prefix, root, path }) =>
-          name.startsWith(prefix) && pathBelow(root, path) !== null && pathExists(path) && !isFolder(path),
+        ({ prefix, root, path }) => name.startsWith(prefix) && pathBelow(root, path) !== null && isSourceFile(path),
       )
       .slice(0, 1),
   );

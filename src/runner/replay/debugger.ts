@@ -34,7 +34,8 @@ export class DebugSession {
         );
       waitForDebugger();
     }
-    if (!isCheckout) separateChunks(/^(?:models|properties)\//, compileForPackage);
+    // The kernel is loaded already.
+    if (!isCheckout) separateChunks(/^(?:models\/(?!kernel\/)|properties\/)/, compileForPackage);
     acceptEdits();
   }
 

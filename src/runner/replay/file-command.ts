@@ -1,3 +1,4 @@
+/** The short replay commands that a terminal gets. They name a failure file, and so work only on this machine. */
 import { decodeVariant } from "../../engine/harness/edits/variant.ts";
 import type { ViolationRow } from "../../engine/harness/results/result.ts";
 import type { TextOptions } from "../../engine/reporters/screen/layout.ts";

@@ -1,3 +1,4 @@
+/** Reads the frames of models, properties and users' code from stacks. */
 import { isAbsolute, relative, sep } from "node:path";
 import process from "node:process";
 import { fileURLToPath } from "node:url";

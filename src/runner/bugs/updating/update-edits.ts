@@ -7,7 +7,7 @@ import { isScalar, parseDocument, Scalar } from "yaml";
 import { isFailure } from "../../../engine/formats/scenario.ts";
 import { type Edit, EditSchema } from "../../../engine/harness/edits/bugs.ts";
 import { ONLY_REAL } from "../../../engine/harness/edits/known-findings.ts";
-import { displayPath, isFile } from "../../../os/files.ts";
+import { canonicalPath, displayPath, isFile } from "../../../os/files.ts";
 import { archivedText } from "../../../os/own-files.ts";
 import { readText, SourceDocument } from "../../files/document.ts";
 import { changedSince, readAtRevision, resolveRevision } from "../../files/git.ts";
@@ -65,7 +65,7 @@ function updateFile(file: string, renames: Renames): UpdatedFile {
   const original = readText(file);
   const document = new SourceDocument(file, original);
   const { value } = document;
-  const isTouched = renames.sources.changed.includes(realpathSync(file));
+  const isTouched = renames.sources.changed.includes(canonicalPath(file));
   const problems: string[] = [];
   let text = original;
   for (const [i, entry] of (Array.isArray(value) ? value : [value]).entries()) {

@@ -19,7 +19,7 @@ const UNCHANGED_HASH = "dist/unchanged.hash";
 export function recordProvenance(): void {
   const root = PROJECT_ROOT;
   if (isRepository(root) && !hasCodeOf(root, clonedCommitOf(root) ?? headOf(root))) return;
-  writeFileSync(join(root, UNCHANGED_HASH), hashCompiled(root));
+  writeFileSync(join(root, UNCHANGED_HASH), hashCompiled());
 }
 
 /** Returns how the user has obtained seatrial, or null if they may have changed its code since. */
@@ -34,7 +34,7 @@ export function provenanceOfSeatrial(): "installed" | "cloned" | null {
 
 function isAsBuilt(): boolean {
   const file = join(PROJECT_ROOT, UNCHANGED_HASH);
-  return existsSync(file) && readFileSync(file, "utf8") === hashCompiled(PROJECT_ROOT);
+  return existsSync(file) && readFileSync(file, "utf8") === hashCompiled();
 }
 
 /**

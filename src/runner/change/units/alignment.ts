@@ -1,4 +1,3 @@
-// The library's index loads all its other algorithms, which takes several times as long.
 import { diffArrays } from "diff";
 
 /** Returns the positions of the items of a longest common subsequence, in ascending order. */

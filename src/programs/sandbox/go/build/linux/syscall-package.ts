@@ -1,3 +1,4 @@
+// A package with the API that `syscall` has on Linux, made from the sources of the installed Go.
 import { readOwnFile } from "../../../../../os/own-files.ts";
 import { declarationsIn, type FunctionDeclaration, functionsIn } from "../source.ts";
 import { gapBody } from "./gaps.ts";
