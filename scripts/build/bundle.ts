@@ -13,7 +13,7 @@ import {
   type ModuleTable,
   reexportFromChunk,
   reexportFromModules,
-} from "../../src/runner/loader/chunks.ts";
+} from "../../src/runner/loader/hooks/chunks.ts";
 import { isDependency } from "./entry-points.ts";
 import { licencesOf } from "./licences.ts";
 import { compiledPathOf, type Plan, PRODUCTS } from "./module-table.ts";

@@ -6,7 +6,7 @@ import { readFileSync } from "node:fs";
 import { join, posix } from "node:path";
 import { build } from "esbuild";
 import { PROJECT_ROOT } from "../../src/os/own-files.ts";
-import type { ModuleTable } from "../../src/runner/loader/chunks.ts";
+import type { ModuleTable } from "../../src/runner/loader/hooks/chunks.ts";
 import { ALONE, ENTRY_POINTS, OWN_CHUNKS } from "./entry-points.ts";
 
 /** The condition of the import `#products` chooses whether this module or its variant is loaded. */

@@ -2,7 +2,7 @@
 import { cpSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import process from "node:process";
 import { beforeAll, expect, test } from "vitest";
-import { MODULE_TABLE, type ModuleTable } from "../../src/runner/loader/chunks.ts";
+import { MODULE_TABLE, type ModuleTable } from "../../src/runner/loader/hooks/chunks.ts";
 import { InstalledProject } from "../package.ts";
 
 const PRODUCTS = {

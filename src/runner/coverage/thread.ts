@@ -4,7 +4,7 @@ import { type LoadFnOutput, registerHooks } from "node:module";
 import { fileURLToPath } from "node:url";
 import { startCounting } from "../../instrumentation/counters.ts";
 import { IS_COMPILED, readSource } from "../../os/own-files.ts";
-import { compileForPackage, separateChunks, sourceOfModule } from "../loader/chunks.ts";
+import { compileForPackage, separateChunks, sourceOfModule } from "../loader/hooks/chunks.ts";
 import { instrumentForCoverage } from "./instrument.ts";
 import type { ThreadCoverage } from "./meter.ts";
 import { cachedText } from "./model-cache.ts";

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { decode } from "@jridgewell/sourcemap-codec";
 import { lineStartsOf, type SourceMap } from "../../instrumentation/source-map.ts";
 import { buildRecord, IS_COMPILED, PROJECT_ROOT, readSource } from "../../os/own-files.ts";
-import { DIST } from "./chunks.ts";
+import { DIST } from "./hooks/chunks.ts";
 
 /** Matches a place in a chunk, after the name of its function if there is one. */
 const FRAME = new RegExp(`(?:(\\w+)( (?:\\[as \\w+\\] )?\\())?(${RegExp.escape(DIST)}[^:?]+):(\\d+):(\\d+)`, "g");

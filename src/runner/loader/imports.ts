@@ -6,7 +6,7 @@ import type { BuildFailure, BuildOptions, Metafile, Plugin } from "esbuild";
 import { archivedText } from "../../os/own-files.ts";
 import { readDocument } from "../files/document.ts";
 import { IS_COMPILED, isOwnCode, PROJECT_ROOT } from "../files/project.ts";
-import { importsInPackage, packagedLibrary, sourceOfModule } from "./chunks.ts";
+import { importsInPackage, packagedLibrary, sourceOfModule } from "./hooks/chunks.ts";
 
 /** Reads a simulation file as a module that imports the file's `code`. */
 const SIMULATION_FILES: Plugin = {

@@ -5,7 +5,7 @@ import type { AnySuite } from "../../engine/harness/suite/suite.ts";
 import { readSource } from "../../os/own-files.ts";
 import { moduleOf } from "../files/project.ts";
 import { sourcesOfBaseTest } from "./base-test.ts";
-import { compileForPackage } from "./chunks.ts";
+import { compileForPackage } from "./hooks/chunks.ts";
 import { prepareEdition, unusedEdits } from "./hooks/edits.mjs";
 import { applyRealComponents } from "./real-components.ts";
 import { loadSuites, suiteNamed } from "./suites.ts";

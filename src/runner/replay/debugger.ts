@@ -7,7 +7,7 @@ import { printable } from "../../engine/narration/text.ts";
 import type { BeforeEvent } from "../../engine/simulator/trace.ts";
 import { UsageError } from "../files/usage-error.ts";
 import { warn } from "../files/writing.ts";
-import { compileForPackage, separateChunks } from "../loader/chunks.ts";
+import { compileForPackage, separateChunks } from "../loader/hooks/chunks.ts";
 import { acceptEdits } from "../loader/hooks/edits.mjs";
 import { isCheckout } from "../loader/hooks/typescript.mjs";
 import { PatchedSuites } from "../loader/patched-suites.ts";

@@ -7,8 +7,8 @@ import { registerHooks } from "node:module";
 import { join } from "node:path";
 import process from "node:process";
 import { fileURLToPath, pathToFileURL } from "node:url";
-import { buildRecord, IS_COMPILED, PROJECT_ROOT, readSource } from "../../os/own-files.ts";
-import { compileSource } from "./hooks/compiler.mjs";
+import { buildRecord, IS_COMPILED, PROJECT_ROOT, readSource } from "../../../os/own-files.ts";
+import { compileSource } from "./compiler.mjs";
 
 /** A module of the package. All paths start at `dist`, and have slashes. */
 export interface ChunkedModule {
