@@ -4,6 +4,7 @@ import type { InputFile, ManifestReader, ParsedInput } from "../../engine/harnes
 import type { AnySuite } from "../../engine/harness/suite/suite.ts";
 import { displayPath, filesIn, isDirectory } from "../../os/files.ts";
 import { readInput } from "../../os/input-size.ts";
+import { archivedText } from "../../os/own-files.ts";
 import { asUsage, UsageError } from "../files/usage-error.ts";
 
 /**
@@ -58,6 +59,8 @@ function objectsOf(
 }
 
 function loadFiles(manifests: ManifestReader, path: string): readonly InputFile[] {
+  const text = archivedText(path);
+  if (text !== undefined) return [{ path: displayPath(path), text }];
   return asUsage(() => manifests.load?.(path) ?? readPlainFiles(path));
 }
 

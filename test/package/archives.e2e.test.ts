@@ -37,3 +37,10 @@ test("an archived scenario is found through a link, and a scenario on the disk t
   const campaign = project.seatrial("run raft --runs 1 --seed 1".split(" "));
   expect(campaign).toMatchObject({ status: 2, stderr: expect.stringContaining("added.yaml") });
 });
+
+test("a campaign reads the archived scenarios of all suites, with their manifests", async () => {
+  const project = await InstalledProject.create();
+  // The time ends before these scenarios have run, so the verdict is undecided.
+  const { status, stdout, stderr } = project.seatrial("run --time 1s --seed 1 --workers 1".split(" "));
+  expect(status, stdout + stderr).toBe(3);
+});
