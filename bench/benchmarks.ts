@@ -137,9 +137,9 @@ export const BENCHMARKS: Readonly<Record<string, Benchmark>> = {
     flags: [],
     measure: async () => (await import("./verify.ts")).besideStateright(),
   },
-  "start-up": {
+  commands: {
     flags: [],
-    measure: async () => (await import("./start-up.ts")).startUp(),
+    measure: async () => (await import("./commands.ts")).commandTimes(),
   },
   "program-start": {
     flags: [],

@@ -1,5 +1,5 @@
 import { spawnSync } from "node:child_process";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import process from "node:process";
@@ -70,17 +70,21 @@ function claim(): object {
   return { metadata: { name: "data" }, spec };
 }
 
+/** Writes the files `all.json` and `nodes.json` into a folder. */
+export function writeTeams(folder: string, nodes: number, workloads: number): void {
+  mkdirSync(folder, { recursive: true });
+  for (const [name, items] of Object.entries({ all: manifestsOfTeams(workloads), nodes: nodesOfTeams(nodes) }))
+    writeFileSync(join(folder, `${name}.json`), JSON.stringify({ apiVersion: "v1", kind: "List", items }));
+}
+
 const PROGRAM = fileURLToPath(new URL("../src/cli/seatrial.mjs", import.meta.url));
 
 /** The time that `seatrial check` takes as a whole process, in seconds. */
 export function checkSeconds(nodes: number, workloads: number, ...options: readonly string[]): number {
   const folder = mkdtempSync(join(tmpdir(), "seatrial-bench-"));
   try {
-    const write = (name: string, items: readonly KubeObject[]) => {
-      writeFileSync(join(folder, name), JSON.stringify({ apiVersion: "v1", kind: "List", items }));
-      return join(folder, name);
-    };
-    const files = [write("all.json", manifestsOfTeams(workloads)), "--nodes", write("nodes.json", nodesOfTeams(nodes))];
+    writeTeams(folder, nodes, workloads);
+    const files = [join(folder, "all.json"), "--nodes", join(folder, "nodes.json")];
     const from = performance.now();
     const { status } = spawnSync(process.execPath, [PROGRAM, "check", ...files, ...options], { stdio: "ignore" });
     if (status !== 0) throw new Error(`check ended with status ${status}`);

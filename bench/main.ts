@@ -13,13 +13,13 @@ const ALIASES: Readonly<Record<string, string>> = { acceleration: "raft-simulate
 /** These take long, and most install the last release, so they run only if they are named. */
 const ON_REQUEST = [
   "bug-finding",
+  "commands",
   "disk-growth",
   "protocols",
   "protocol-prefixes",
   "real-verdicts",
   "reconcilers",
   "shrink-clusters",
-  "start-up",
   "verify",
 ];
 
