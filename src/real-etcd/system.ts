@@ -176,5 +176,7 @@ function configOf(
     env: { ETCD_UNSUPPORTED_ARCH: "wasm", ...env, ...watchEnvironment(system) },
     port: CLIENT_PORT,
     grpcMethods: ETCD_METHODS,
+    // etcd calls this at every start, but needs the result only if it has no URLs to advertise.
+    allowUnsupported: ["the stub go.etcd.io/etcd/pkg/v3/netutil.GetDefaultHost"],
   };
 }
