@@ -2,7 +2,7 @@
  * Enqueues the Jobs that a change concerns (kubernetes pkg/controller/job/job_controller.go, the handlers of
  * NewController).
  */
-import { mapDelete, mapSet } from "../../kernel/index.ts";
+import { mapDelete, mapGet, mapSet } from "../../kernel/index.ts";
 import { withoutWrites } from "../../machinery/client/consistency.ts";
 import { creationObserved, deletionObserved } from "../../machinery/client/expectations.ts";
 import type { InformerEvent } from "../../machinery/client/types.ts";
@@ -48,7 +48,10 @@ function jobChanged(turn: JobTurn, { type, key, old, object }: InformerEvent): v
 function forgetDeleted(turn: JobTurn, job: Job): void {
   const { writes, jobs } = turn.state;
   const key = keyOf(job);
-  turn.state = { ...turn.state, writes: withoutWrites(writes, key, job.metadata.uid), jobs: mapDelete(jobs, key) };
+  const memory = mapGet(jobs, key);
+  // A record without a UID passes only its removed finalizers on to a successor.
+  const kept = memory?.removed.length ? mapSet(jobs, key, { ...memory, uid: "" }) : mapDelete(jobs, key);
+  turn.state = { ...turn.state, writes: withoutWrites(writes, key, job.metadata.uid), jobs: kept };
 }
 
 /**

@@ -40,8 +40,8 @@ test("a counted pod counts again only after an adoption has given its finalizer 
   expect(fails(counted())).toMatch(/1 failures and no reason/);
   const adoption = { verb: "patch", resource: "pods", name: "a", patch: { metadata: failed.metadata } };
   expect(fails(counted().sees(orphan).sends(adoption).told(failed).ends().sees(failed))).toBeNull();
-  // The controller does not notice the removal from a pod that it already knows as an orphan.
+  // The real controller does not notice the removal from a pod that it already knows as an orphan, which is a bug.
   const trackedOrphan = { ...failed, metadata: { ...failed.metadata, ownerReferences: [] } };
   const unnoticed = counted().sees(trackedOrphan).sees(orphan).sends(adoption).told(failed).ends().sees(failed);
-  expect(fails(unnoticed)).toMatch(/1 failures and no reason/);
+  expect(fails(unnoticed)).toBeNull();
 });

@@ -11,7 +11,7 @@ import type { LeaderSession } from "../../controllers/leader-session.ts";
 import { leadersOf } from "../../controllers/leaders.ts";
 import { type Exchange, failsWith, isAccepted, type Sync, statusWritten } from "../../controllers/sync.ts";
 import { NO_STREAK, type Streak, streakAfter } from "./job-backoff.ts";
-import { type Ending, isTracked, JobFacts } from "./job-facts.ts";
+import { type Ending, JobFacts } from "./job-facts.ts";
 
 /** A sync of a Job, as of the moment at which it read its caches. */
 export interface JobSync {
@@ -30,8 +30,6 @@ export interface JobSync {
 /** The facts that a leader has learned about a Job from the responses to its own requests. */
 interface Memory {
   readonly released: Set<Uid>;
-  /** The pods that it has seen without a finalizer while they were the Job's. An orphan's event does not count (updatePod). */
-  readonly seenReleased: Set<Uid>;
   streak: Streak | null;
 }
 
@@ -51,13 +49,6 @@ class JobSyncs {
       requested: (sync, exchange) => this.#requested(sync, exchange),
       answered: (sync, exchange) => this.#answered(sync, exchange),
     });
-    leadersOf(context).watch(context, (leader) =>
-      leader.onSeen<Pod>("pods", (_key, before, pod) => {
-        if (pod === undefined || isTracked(pod)) return;
-        for (const owner of [before && controllerOf(before), controllerOf(pod)])
-          if (owner !== undefined) this.#memories.get(leader)?.get(owner.uid)?.seenReleased.add(uidOf(pod));
-      }),
-    );
   }
 
   /**
@@ -105,9 +96,11 @@ class JobSyncs {
     const jobSync = this.#latest.get(name);
     if (jobSync?.sync !== sync) return;
     const memory = this.#memoryOf(leader, jobSync.facts.job);
-    // The controller forgets a removal once it has seen it. An adoption adds the finalizer again (getPodsForJob).
-    if (changesOwner(exchange))
-      for (const uid of memory.seenReleased) if (memory.released.delete(uid)) memory.seenReleased.delete(uid);
+    // An adoption adds the finalizer again (getPodsForJob), so the pod must be counted again.
+    const { request } = exchange;
+    const claimed = changesOwner(exchange) && "name" in request ? `${request.namespace}/${request.name}` : null;
+    const pod = claimed === null ? undefined : jobSync.view.get<Pod>("pods", claimed);
+    if (pod !== undefined && controllerOf(pod) === undefined) memory.released.delete(uidOf(pod));
     if (sent.some(changesOwner)) memory.streak = null;
     else for (const checkRequest of this.#checks) checkRequest(jobSync, exchange);
   }
@@ -131,7 +124,7 @@ class JobSyncs {
 
   #memoryOf(leader: LeaderSession, job: Job): Memory {
     const memories = this.#memories.get(leader) ?? new Map<Uid, Memory>();
-    const memory = memories.get(uidOf(job)) ?? { released: new Set(), seenReleased: new Set(), streak: NO_STREAK };
+    const memory = memories.get(uidOf(job)) ?? { released: new Set(), streak: NO_STREAK };
     this.#memories.set(leader, memories.set(uidOf(job), memory));
     return memory;
   }

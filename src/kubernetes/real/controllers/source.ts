@@ -153,6 +153,9 @@ const FIXES: RealSource["fixes"] = {
     after(JOB, "job.Status.CompletionTime = &finishedCond.LastTransitionTime", "completeAfterStart(&job.Status)"),
   ],
   "job-counts-a-gone-pod-again": [replacing(JOB, "pod := pods[i]", "pod := pods[i]; jm := withGonePodsExpected(jm)")],
+  "job-ignores-an-adopted-pod": [
+    before(JOB, "pods, err = cm.ClaimPods(ctx, pods)", "jm.forgetRemovalsFromOrphans(ctx, j, pods)"),
+  ],
   "job-pod-first-seen-terminating": [first(JOB, ADD_POD, "jm.countTerminatingPod(logger, obj.(*v1.Pod))")],
   "job-pod-gone-before-it-was-seen": countingHiddenPods(JOB, "jm"),
   "job-replaced-during-a-relist": [after(JOB, "curJob := cur.(*batch.Job)", "jm.cleanUpPredecessor(oldJob, curJob)")],
