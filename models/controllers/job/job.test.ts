@@ -495,3 +495,18 @@ describe("a Job with a ready pod", () => {
     expect(made.sync(KEY)).toEqual({ kind: "retry", error: "the cache of pods is older than the last write" });
   });
 });
+
+test.each([
+  ["replaces it during a relist", false, 0],
+  ["follows its deletion", true, 1],
+])("a Job inherits the backoff of the one before it only without a deletion: one that %s", (_, isDeleted, created) => {
+  const made = harness();
+  const [stored] = made.cached<Job>("jobs");
+  end(made, pods(made)[0]!, "Failed");
+  settle(made);
+  if (isDeleted) made.hide(stored!);
+  made.api.call(deleteRequest("jobs", "default", "work"));
+  made.api.put(job());
+  settle(made);
+  expect(live(made)).toHaveLength(created);
+});

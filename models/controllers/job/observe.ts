@@ -11,6 +11,7 @@ import type { Job, OwnerReference, Pod } from "../../machinery/kinds/index.ts";
 import { controllerOf, isDeleting, keyOf } from "../../machinery/meta.ts";
 import { matchesLabels, selectorOf } from "../../machinery/selectors.ts";
 import { type OwnerKind, ownersMatching, resolveOwner } from "../shared/owners.ts";
+import { NO_FAILURES } from "./backoff.ts";
 import { isTracked, uidOf } from "./pods.ts";
 import { isFinished } from "./status.ts";
 import { removalSeen } from "./track.ts";
@@ -44,13 +45,12 @@ function jobChanged(turn: JobTurn, { type, key, old, object }: InformerEvent): v
   if (type === "deleted" || isFinished(job)) cleanUp(turn, old !== null && isSuccessor ? (old as Job) : job);
 }
 
-/** Forgets the writes and the backoff of a deleted Job (deleteJob). */
+/** Forgets the writes and the backoff of a deleted Job, but not its removed finalizers (deleteJob). */
 function forgetDeleted(turn: JobTurn, job: Job): void {
   const { writes, jobs } = turn.state;
   const key = keyOf(job);
   const memory = mapGet(jobs, key);
-  // A record without a UID passes only its removed finalizers on to a successor.
-  const kept = memory?.removed.length ? mapSet(jobs, key, { ...memory, uid: "" }) : mapDelete(jobs, key);
+  const kept = memory?.removed.length ? mapSet(jobs, key, { ...memory, backoff: NO_FAILURES }) : mapDelete(jobs, key);
   turn.state = { ...turn.state, writes: withoutWrites(writes, key, job.metadata.uid), jobs: kept };
 }
 
