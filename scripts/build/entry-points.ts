@@ -38,7 +38,7 @@ const LOADED_BY_PATH = sourcesLike(
   "src/runner/{change/process/answers,commands/base-campaign}.ts",
   "src/kubernetes/check/experiment-tasks.ts",
   // The programs and scripts of the sandbox.
-  "src/programs/sandbox/{redis/{server,lua},postgres/{server,engine,native/thread}}.ts",
+  "src/programs/sandbox/{redis/lua,postgres/{engine,native/thread}}.ts",
   "src/programs/sandbox/{node/{addon-thread,realm/kernel},go/build/progress}.ts",
   "src/programs/sandbox/postgres/template.mjs",
 );
@@ -50,8 +50,8 @@ const LOADED_BY_PATH = sourcesLike(
 const LOADED_FIRST = sourcesLike("src/cli/commands/{run,serve}.ts", "src/runner/{workers/worker,coverage/thread}.ts");
 
 /**
- * The modules that share their file with no other. Users must see no further exports, a function that is called by its
- * name must not be renamed, and some frames of a stack are recognized by their file.
+ * The modules that share their file with no other. Users must see no further exports, and those of a service are its
+ * state. A function that is called by its name must not be renamed, and some frames of a stack are known by their file.
  */
 export const ALONE = [
   ...PUBLIC_ENTRY_POINTS,
@@ -59,6 +59,7 @@ export const ALONE = [
     "src/runner/{loader/built-in,test-runners/plain-worker,replay/debugger}.ts",
     "src/api/{contract/guard,define-machine}.ts",
     "src/kubernetes/reconcilers/{task,client}.ts",
+    "src/programs/sandbox/{redis,postgres}/server.ts",
     "src/os/watchdog.ts",
     "models/kernel/turn.ts",
   ),
