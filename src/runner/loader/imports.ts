@@ -3,7 +3,7 @@ import { isBuiltin } from "node:module";
 import { dirname, isAbsolute, join, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import type { BuildFailure, BuildOptions, Metafile, Plugin } from "esbuild";
-import { archivedText } from "../../os/own-files.ts";
+import { archivedText, packedText } from "../../os/own-files.ts";
 import { readDocument } from "../files/document.ts";
 import { IS_COMPILED, isOwnCode, PROJECT_ROOT } from "../files/project.ts";
 import { importsInPackage, packagedLibrary, sourceOfModule } from "./hooks/chunks.ts";
@@ -22,6 +22,11 @@ const SIMULATION_FILES: Plugin = {
     }),
 };
 
+/** Returns the folder from which esbuild resolves the imports of a file. It must exist, unlike that of an archived file. */
+export function resolveDirOf(file: string): string {
+  return existsSync(file) ? dirname(file) : PROJECT_ROOT;
+}
+
 /**
  * Lets a bundle consist of seatrial's sources in a package too, and not of its chunks. Pages show those sources, coverage
  * measures them, and seeded bugs edit them.
@@ -32,7 +37,7 @@ export const OWN_SOURCES: Plugin = {
     if (!IS_COMPILED) return;
     build.onResolve({ filter: /\.(?:tsx?|mjs)$/ }, ({ path, importer }) => {
       const file = isAbsolute(path) || path.startsWith(".") ? resolve(importer, "..", path) : "";
-      return archivedText(file) === undefined ? null : { path: file };
+      return packedText(file) === undefined ? null : { path: file };
     });
     build.onResolve({ filter: /^[\w@]/ }, ({ path, importer }) => {
       const library = isOwnCode(importer) ? packagedLibrary(path) : undefined;
@@ -42,7 +47,7 @@ export const OWN_SOURCES: Plugin = {
       const url = pathToFileURL(path).href;
       const isEntryPoint = importsInPackage(url) !== undefined;
       const contents = isEntryPoint ? `export * from ${JSON.stringify(sourceOfModule(url))};` : archivedText(path);
-      return contents === undefined ? null : { contents, loader: "default", resolveDir: PROJECT_ROOT };
+      return contents === undefined ? null : { contents, loader: "default", resolveDir: resolveDirOf(path) };
     });
   },
 };
