@@ -33,7 +33,7 @@ const COMMANDS = [
   "report --verbose",
   "replay examples/raft/figure-8.yaml --suites examples/raft/simulation.ts",
   "replay node_modules/seatrial/scenarios/scheduler/last-pod-of-its-kind-goes.yaml --html run.html",
-  `verify ${MACHINE} --bounds requests=1 --seed 1250301`,
+  `verify ${MACHINE} --bounds requests=1`,
   `mutate ${MACHINE} --sample 3 --runs 20 --seed 1250301`,
   "bugs B01 --seed 1250301 --no-shrink",
   "check-history short.jsonl --model register",
