@@ -44,9 +44,7 @@ export function sourceInChunk(url: string, place: ScriptPlace): string | null {
   return placeInSource(url, line, 0)?.file ?? null;
 }
 
-/**
- * Replaces the places in chunks that a text names, such as a stack, by those in the sources.
- */
+/** Replaces the places in chunks that a text names, such as a stack, by those in the sources. Their column is 1. */
 export function withSourcePlaces(text: string): string {
   if (!IS_COMPILED || !text.includes(DIST)) return text;
   return text.replace(FRAME, (frame, name = "", between = "", url: string, line: string, column: string) => {
