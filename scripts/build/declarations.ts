@@ -17,11 +17,16 @@ const GLOBAL_TYPES: Plugin = {
 };
 
 export async function writeDeclarations(): Promise<void> {
+  // Scripts read the name of the tarball from the output of `npm pack --silent`.
+  const logger = { ...console, info: () => {} };
   await build({
     cwd: PROJECT_ROOT,
     input: Object.fromEntries(PUBLIC_ENTRY_POINTS.map((source) => [source.replace(/\.ts$/, ""), source])),
     external: (specifier) => isBuiltin(specifier) || isDependency(specifier),
-    plugins: [dts({ cwd: PROJECT_ROOT, dtsOnly: true, tsconfig: "scripts/build/tsconfig.types.json" }), GLOBAL_TYPES],
+    plugins: [
+      dts({ cwd: PROJECT_ROOT, dtsOnly: true, tsconfig: "scripts/build/tsconfig.types.json", logger }),
+      GLOBAL_TYPES,
+    ],
     checks: { bundlerTimings: false },
     output: { dir: "dist", chunkFileNames: "types/[name].js" },
   });
