@@ -2,13 +2,30 @@
 import { readFileSync } from "node:fs";
 import { afterAll, expect, test } from "vitest";
 import { inProcess } from "../../../test/cli.ts";
-import { readPages } from "../../../test/docs/markdown.ts";
-import { fileNameOf } from "../../../test/docs/shell-blocks.ts";
 import { Repository } from "../../../test/repository.ts";
 import type { CampaignResult } from "../../engine/harness/results/result.ts";
-import { PROJECT_ROOT } from "../files/project.ts";
 
-const SCENARIO = "scenarios/control-plane/scale-down-with-init-containers.yaml";
+const SCENARIO = `
+title: A ReplicaSet scales down pods that have an init container
+suite: control-plane
+component: replicaset
+system:
+  objects:
+    - apiVersion: apps/v1
+      kind: ReplicaSet
+      metadata: { name: web }
+      spec:
+        replicas: 1
+        selector: { matchLabels: &labels { app: web } }
+        template:
+          metadata: { labels: *labels }
+          spec: &pod
+            initContainers: [{ name: setup, image: "setup:v1" }]
+            containers: [{ name: main, image: "app:v1" }]
+    - { apiVersion: v1, kind: Pod, metadata: { name: web-1, labels: *labels }, spec: *pod }
+    - { apiVersion: v1, kind: Pod, metadata: { name: web-2, labels: *labels }, spec: *pod }
+phases: { chaosMs: 2100 }
+`;
 const GAP = /the condition was never false in restartsOf\n.*if \(restartPolicy === "Always"\)/;
 
 const project = new Repository();
@@ -36,8 +53,7 @@ test("the reports lead with the controller, count its runs, and lose a gap to a 
   const before = JSON.parse(read("last-run.json")) as CampaignResult;
   expect(before.suites[0]).toMatchObject({ runs: 1, virtualSeconds: 0, faults: {} });
 
-  const [guide] = readPages(PROJECT_ROOT, ["docs/guides/coverage.md"]);
-  project.write({ [SCENARIO]: guide!.blocks.find((block) => fileNameOf(block) === SCENARIO)!.text });
+  project.write({ "scenarios/control-plane/scale-down-with-init-containers.yaml": SCENARIO });
   expect((await seatrial(`${RUN} --coverage`)).status).toBe(0);
   expect((await seatrial("report --verbose")).stdout).not.toMatch(GAP);
   const after = JSON.parse(read("last-run.json")) as CampaignResult;
