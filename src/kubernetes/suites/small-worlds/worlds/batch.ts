@@ -150,12 +150,17 @@ export const BATCH_WORLDS: readonly WorldSpec[] = [
       edit("replaces the Job", remove(job, { propagationPolicy: "Background" }), create(jobWith({ suspend: true }))),
     ],
     searches: [
-      { disturbances: 1, size: 3800, findings: ["job-counts-a-gone-pod-again"] },
+      { disturbances: 1, size: 6000, findings: ["job-counts-a-gone-pod-again", "kubernetes-131917"] },
       {
         disturbances: 2,
-        size: 12_000,
+        size: 19_000,
         faults: ["relist", "fail"],
-        findings: ["deleted-job-leaves-a-finalizer", "job-replaced-during-a-relist", "owner-replaced-during-a-relist"],
+        findings: [
+          "deleted-job-leaves-a-finalizer",
+          "job-replaced-during-a-relist",
+          "kubernetes-131917",
+          "owner-replaced-during-a-relist",
+        ],
       },
     ],
   },
