@@ -1,6 +1,8 @@
 /** The sources and scenarios that a package has in archives. */
 import { mkdirSync, renameSync, symlinkSync } from "node:fs";
 import { expect, test } from "vitest";
+import { PROJECT_ROOT } from "../../src/os/own-files.ts";
+import { inProcess } from "../cli.ts";
 import { InstalledProject } from "../package.ts";
 
 test("the installed package refuses to run until an edit of a model's unpacked source is undone", async () => {
@@ -43,4 +45,14 @@ test("a campaign reads the archived scenarios of all suites, with their manifest
   // The time ends before these scenarios have run, so the verdict is undecided.
   const { status, stdout, stderr } = project.seatrial("run --time 1s --seed 1 --workers 1".split(" "));
   expect(status, stdout + stderr).toBe(3);
+});
+
+test("a story names the same functions and lines of the sources as in a checkout", async () => {
+  const project = await InstalledProject.create();
+  const scenario = "scenarios/store/lease-renewed-by-a-cut-off-leader.yaml";
+  const placesIn = (story: string) => story.replace(/\s+/g, " ").match(/\S+ \(\S+\.[jt]s:\d+\)/g) ?? [];
+  const expected = placesIn((await inProcess(["replay", scenario, "--verbose"], PROJECT_ROOT)).stdout);
+  expect(expected.join("\n")).toMatch(/\(properties\/store\/.*\(models\/store\//s);
+  const { stdout } = project.seatrial(["replay", `node_modules/seatrial/${scenario}`, "--verbose"]);
+  expect(placesIn(stdout)).toEqual(expected);
 });

@@ -7,7 +7,7 @@ import { registerHooks } from "node:module";
 import { join } from "node:path";
 import process from "node:process";
 import { fileURLToPath, pathToFileURL } from "node:url";
-import { buildRecord, IS_COMPILED, PROJECT_ROOT, readSource } from "../../../os/own-files.ts";
+import { buildRecord, PROJECT_ROOT, readSource } from "../../../os/own-files.ts";
 import { compileSource } from "./compiler.mjs";
 
 /** A module of the package. All paths start at `dist`, and have slashes. */
@@ -29,7 +29,7 @@ export const DIST = `${pathToFileURL(PROJECT_ROOT).href}/dist/`;
 let table: ModuleTable | undefined;
 
 function moduleTable(): ModuleTable {
-  table ??= IS_COMPILED ? (JSON.parse(buildRecord(MODULE_TABLE)!) as ModuleTable) : {};
+  table ??= JSON.parse(buildRecord(MODULE_TABLE)!) as ModuleTable;
   return table;
 }
 
