@@ -1,3 +1,4 @@
+import { execFileSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -98,6 +99,16 @@ describe("a program", () => {
     ]);
     expect(printed.join("\n")).not.toContain(directory);
     expect(printed.join("\n")).not.toContain("machine");
+  });
+
+  test("has stack traces with the same places in Node's library as Node", () => {
+    const source = `try { new (require("events"))().on("x", 1); } catch (error) { console.log(error.stack); }`;
+    const placesIn = (stack: string) => stack.match(/\(node:(?:events|internal\/validators):\d+:\d+\)/g);
+    const expected = placesIn(execFileSync(process.execPath, ["-e", source], { encoding: "utf8" }));
+    const { world, printed } = start(source);
+    world.run(1000);
+    expect(expected).not.toBeNull();
+    expect(placesIn(printed.join("\n"))).toEqual(expected);
   });
 
   test("has timers that are due together with those of others, in a quarter of the runs", () => {

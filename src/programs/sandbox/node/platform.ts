@@ -141,7 +141,15 @@ const PARAMETERS = "exports,require,module,process,internalBinding,primordials";
 const UNWANTED =
   /^internal\/(deps\/(?!undici|cjs|minimatch)|bootstrap|main|test|v8_prof|debugger|per_context\/(dom|mess))/;
 
+const MODULES = Object.entries(NATIVES).filter(
+  (entry): entry is [string, string] => typeof entry[1] === "string" && !UNWANTED.test(entry[0]),
+);
+
+/** The file name of {@link nodeLibrary} in V8's stack frames. */
+export const LIBRARY_FILE = "node:lib";
+
 let library: vm.Script | undefined;
+let lineCounts: readonly number[] | undefined;
 
 /**
  * Returns all of Node's library as one script, which evaluates to a function for each module. It has to be a single
@@ -149,16 +157,23 @@ let library: vm.Script | undefined;
  * finishes, which must not happen in the middle of a callback. Only a thread that starts a realm pays for compiling it.
  */
 export function nodeLibrary(): vm.Script {
-  library ??= new vm.Script(`({${Object.entries(NATIVES).flatMap(wrapModule).join(",\n")}})`, { filename: "node:lib" });
+  library ??= new vm.Script(`({${MODULES.map(wrapModule).join(",\n")}})`, { filename: LIBRARY_FILE });
   return library;
 }
 
-function wrapModule([name, source]: readonly [string, unknown]): readonly string[] {
-  if (typeof source !== "string" || UNWANTED.test(name)) return [];
+/** Returns the module and the line that Node names for a line of {@link nodeLibrary}, such as `node:fs:519`. */
+export function placeInLibrary(line: number): string {
+  lineCounts ??= MODULES.map((module) => wrapModule(module).split("\n").length);
+  let index = 0;
+  while (line > lineCounts[index]!) line -= lineCounts[index++]!;
+  return `node:${MODULES[index]![0]}:${line}`;
+}
+
+function wrapModule([name, source]: readonly [string, string]): string {
   const parameters = name.endsWith("/primordials")
     ? "exports,primordials,privateSymbols,perIsolateSymbols"
     : PARAMETERS;
-  return [`${JSON.stringify(name)}:function(${parameters}){${source}\n}`];
+  return `${JSON.stringify(name)}:function(${parameters}){${source}\n}`;
 }
 
 /**

@@ -2,6 +2,7 @@ import type { Frame } from "../../../engine/narration/frames.ts";
 import { COUNTERS_GETTER } from "../../../instrumentation/counters.ts";
 import { programOf } from "./bundle.ts";
 import type { Program } from "./modules/program.ts";
+import { LIBRARY_FILE, placeInLibrary } from "./platform.ts";
 
 /**
  * Maps a stack frame to its position in the user's source files, or returns null if the frame is not in the program.
@@ -17,7 +18,7 @@ export function locateStackLine(
   line: number,
   column: number,
 ): string | null {
-  if (file === "node:lib") return `node:lib:${line}:${column}`;
+  if (file === LIBRARY_FILE) return `${placeInLibrary(line)}:${column}`;
   return programOf(program, root).locate(file, line, column);
 }
 
