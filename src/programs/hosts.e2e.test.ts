@@ -98,6 +98,12 @@ test("a peer's connection to a port on localhost is reported as an unmet obligat
   expect(run(source, { nodes: 2 }).obligations).toEqual({ "port/reachable n1:80": 0 });
 });
 
+test("a remark names the hosts that a program looks up in vain", () => {
+  const source = `require("net").createServer().listen(80);
+    for (const host of ["n1", "localhost", "10.9.9.9", "node-2"]) require("net").connect(80, host).on("error", () => {});`;
+  expect(run(source, {}).remarks).toEqual([expect.stringMatching(/^lookups of node-2 fail/)]);
+});
+
 test("clients do not use the functions that a program has replaced", () => {
   const source = `
     const [net, http] = [require("net"), require("http")];

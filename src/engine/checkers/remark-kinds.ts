@@ -31,6 +31,11 @@ const NAMED_MAX = 3;
 export const REMARKS = {
   // Signs that the test checks less than the user thinks.
   "property/doubted": { line: (doubts) => doubts, isOfClauses: true },
+  "host/unknown": {
+    sentence: (name) =>
+      `lookups of ${name} fail, because it is neither a host in the variable PEERS nor a key of the option services`,
+    line: (names) => `Lookups of ${names} fail; only the hosts in PEERS and the services have names`,
+  },
   "port/ambiguous": {
     sentence: (ports) =>
       `the program listens on the ports ${ports}, and requests go to the first; the option port chooses another`,
@@ -122,7 +127,7 @@ export const REMARKS = {
   "script/skipped-events": { line: (events) => `Impossible events are skipped, first at ${events}`, isOfClauses: true },
   "script/no-heal": {
     sentence: () => "a script ends without a heal, so liveness was not checked in it",
-    line: () => "A scenario ends before its faults do, so liveness was not checked in it",
+    line: () => "A saved or scripted scenario ends before its faults do, so only its safety was checked",
   },
   "reads/unchecked": {
     sentence: () => "reads during the faults are not checked, because keyValue.linearizable is false",

@@ -185,6 +185,7 @@ export class Kernel {
       isListening: this.#clientListener !== undefined,
       ports: this.#tcp.ports(),
       hiddenPorts: this.#tcp.hiddenPorts(),
+      unknownNames: [...this.network.unknownNames],
       told: this.#told,
       hasCrashed: this.hasCrashed,
     };

@@ -572,6 +572,7 @@ export function createKernel(host: Host) {
         isListening: tcp.clientPort(host.port) !== undefined,
         ports: tcp.ports(),
         hiddenPorts: tcp.hiddenPorts(),
+        unknownNames: [...network.unknownNames],
         told,
         hasCrashed,
         hasDroppedDatagram,

@@ -13,6 +13,8 @@ export interface ProgramStatus {
   readonly ports: readonly number[];
   /** The ports that have refused a connection, because they are open only on a loopback address. */
   readonly hiddenPorts: readonly number[];
+  /** Some host names whose lookup has failed. */
+  readonly unknownNames: readonly string[];
   /** The kind of the last message that the process received from a supervisor, or null if it has received none. */
   readonly told: SupervisorMessage["kind"] | null;
   /** Whether an uncaught error has ended the process. */

@@ -11,9 +11,13 @@ export interface Network<Message> {
    * receives the connections to all unknown hosts, every name has an address.
    */
   addressOf(name: string): string | undefined;
+  /** The first few names for which `addressOf` had no address. */
+  readonly unknownNames: ReadonlySet<string>;
   readonly later: Later;
   send(to: string, message: Message): void;
 }
+
+const UNKNOWN_NAMES_MAX = 3;
 
 export const FIRST_EPHEMERAL_PORT = 32_768;
 
@@ -93,7 +97,7 @@ export function isHiddenFrom(sender: string, { address = "" }: SocketHandle, pee
 
 export function assignAddresses(
   host: Pick<Host, "peers" | "services" | "gateway">,
-): Pick<Network<never>, "addresses" | "names" | "addressOf"> {
+): Omit<Network<never>, "later" | "send"> {
   const { peers, services, gateway } = host;
   const inSubnet = (names: readonly string[], subnet: string) => names.map((name, i) => [name, `${subnet}.${i + 1}`]);
   // Behind a gateway, 10.96.0.0/12 belongs to the Services of a cluster, and the sample objects often use 10.0.0.0/24.
@@ -101,6 +105,7 @@ export function assignAddresses(
   const all = [...inSubnet(peers, ofPeers), ...inSubnet(Object.keys(services), ofServices)] as [string, string][];
   const known = new Map(all);
   const names = new Map(all.map(([name, address]) => [address, name]));
+  const unknownNames = new Set<string>();
   function addressOf(name: string) {
     if (name.toLowerCase() === "localhost") return "127.0.0.1";
     if (/^[\d.]+$/.test(name)) return name;
@@ -108,9 +113,11 @@ export function assignAddresses(
       known.set(name, `10.94.${known.size >> 8}.${known.size & 255}`);
       names.set(known.get(name)!, name);
     }
-    return known.get(name) ?? known.get(name.toLowerCase());
+    const address = known.get(name) ?? known.get(name.toLowerCase());
+    if (address === undefined && unknownNames.size < UNKNOWN_NAMES_MAX) unknownNames.add(name);
+    return address;
   }
-  return { addresses: Object.fromEntries(all), names, addressOf };
+  return { addresses: Object.fromEntries(all), names, addressOf, unknownNames };
 }
 
 /** The methods that Node's handles for TCP and UDP have in common. */
