@@ -148,7 +148,7 @@ export interface ExcerptLine {
  */
 export function excerptOf({ kind, first, last, source }: CodeGap, size: number): readonly ExcerptLine[] {
   const code = source
-    .map((text, i) => ({ line: i + 1, text, isInGap: i + 1 >= first }))
+    .map((text, i) => ({ line: i + 1, text: text.replaceAll("\t", "  "), isInGap: i + 1 >= first }))
     .filter(({ line, text }) => line <= last && !/^\s*(\/\/|\/\*|\*|$)/.test(text));
   const before = kind === "lines" ? code.filter(({ isInGap }) => !isInGap).slice(-size) : [];
   const shown = [...before, ...code.filter(({ isInGap }) => isInGap).slice(0, size)];

@@ -148,6 +148,11 @@ describe("the gaps", () => {
     expect(text).not.toMatch(/lines that never ran|by active fault|named scenario/);
   });
 
+  test("are indented with spaces if the source has tabs", () => {
+    const gap = { ...codeGapsOf(RESULT, sourceOf)[0]!, first: 2, last: 2, source: ["\tif (a)", "\t\tb();"] };
+    expect(renderGap(gap, 2, 100).slice(1)).toEqual(["       1  if (a)", "  >    2    b();"]);
+  });
+
   test("keep their places if the source has changed", () => {
     const gaps = codeGapsOf(RESULT, () => null).flatMap((gap) => renderGap(gap, 2, 100));
     expect(gaps).toContain("models/scheduler/binding.ts:4-5: not executed");
