@@ -100,8 +100,16 @@ test("a peer's connection to a port on localhost is reported as an unmet obligat
 
 test("a remark names the hosts that a program looks up in vain", () => {
   const source = `require("net").createServer().listen(80);
-    for (const host of ["n1", "localhost", "10.9.9.9", "node-2"]) require("net").connect(80, host).on("error", () => {});`;
+    for (const host of ["n1", "localhost", "10.9.9.9", "api.example.com", "node-2"]) require("net").connect(80, host).on("error", () => {});`;
   expect(run(source, {}).remarks).toEqual([expect.stringMatching(/^lookups of node-2 fail/)]);
+});
+
+test("a failed lookup is remembered after a restart", () => {
+  const source = `if (!require("fs").existsSync("started")) require("dns").lookup("cache", () => {});
+    require("fs").writeFileSync("started", "");
+    setInterval(() => {}, 1000);`;
+  const faults = [{ kind: "kill", atMs: 1000, target: "n1", downMs: 100 }];
+  expect(run(source, { nodes: 1 }, { faults }).remarks).toEqual([expect.stringMatching(/^lookups of cache fail/)]);
 });
 
 test("clients do not use the functions that a program has replaced", () => {

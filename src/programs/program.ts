@@ -177,7 +177,7 @@ export function programSuiteDefinition(simulation: ProgramSimulation): SuiteDefi
       builtIn,
       (process) => [
         ...((hasClients || probe !== undefined) && ids.includes(process.id) ? remarksOnPorts(process) : []),
-        ...(ids.includes(process.id) ? [...remarksOnLookups(process), ...remarksOnExports(process)] : []),
+        ...(ids.includes(process.id) ? remarksOnExports(process) : []),
       ],
       simulation.properties.some(({ kind }) => kind === "always"),
     ),
@@ -304,11 +304,6 @@ function remarksOnPorts({ state, config }: ProcessView<ProgramTypes>): readonly 
   const ports = realmOfState(state).status.ports.filter((port) => port < FIRST_EPHEMERAL_PORT);
   if (ports.length < 2) return [];
   return [remark("port/ambiguous", ports.map(String))];
-}
-
-/** Returns remarks on failed lookups. A program that misnames its peers, and ignores the error, may otherwise seem correct. */
-function remarksOnLookups({ state }: ProcessView<ProgramTypes>): readonly Remark[] {
-  return state === null ? [] : realmOfState(state).status.unknownNames.map((name) => remark("host/unknown", name));
 }
 
 /** The length of an export as JSON from which copying it takes longer than a usual step. */

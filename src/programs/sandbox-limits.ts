@@ -14,9 +14,9 @@ import { observationsOf } from "./sandbox/go/observations.ts";
 import { END_OF_INPUT } from "./sandbox/go/stub-exits.ts";
 import {
   firstUnsupportedCallOrStall,
-  hiddenPortsOf,
   isProgramConfig,
   type ProgramTypes,
+  statusOf,
   type UnsupportedCallOrStall,
 } from "./sandbox/node/machine.ts";
 import { explainWithheld } from "./sandbox/node/modules/withheld.ts";
@@ -141,7 +141,9 @@ function stepsReturn<T extends MachineTypes>(
       };
       const flood = new MessageFlood();
       const programs = new Set(context.processes.flatMap(({ id, config }) => (isProgramConfig(config) ? id : [])));
+      const gaps = watchGaps(context, probed);
       return {
+        ...gaps,
         onBoot: check,
         onStep: check,
         onSend({ id }, to, message) {
@@ -150,8 +152,10 @@ function stepsReturn<T extends MachineTypes>(
         },
         slowness: () => flood.explain(),
         atEnd,
-        remarks: () => context.processes.flatMap((process) => [...remarksOn(process), ...remarksOnCost(process)]),
-        ...watchGaps(context, probed),
+        remarks: () => [
+          ...gaps.remarks(),
+          ...context.processes.flatMap((process) => [...remarksOn(process), ...remarksOnCost(process)]),
+        ],
       };
     },
   };
@@ -161,16 +165,18 @@ const OBLIGATION_OF_MISS = { commit: "postgres/commits-probed", lock: "postgres/
 
 /**
  * Declares an unmet obligation for each probe that has missed a state, and for each port that other hosts could not
- * reach. Other runs cannot make up for that.
+ * reach. Other runs cannot make up for that. A failed lookup gets only a remark, because its host may be optional.
  */
 function watchGaps<T extends MachineTypes>(
   { processes }: MonitorContext<T>,
   hosts: readonly ProcessId[],
-): Pick<Monitor<T>, "onCrash" | "obligations"> {
+): Required<Pick<Monitor<T>, "onCrash" | "obligations" | "remarks">> {
   const counts: ObligationCounts[] = [];
+  const names = new Set<string>();
   const collect = ({ id, state }: ProcessView<T>) => {
-    for (const port of hiddenPortsOf(state as ProgramTypes["state"] | null))
-      counts.push(countOf("port/reachable", `${id}:${port}`));
+    const { hiddenPorts = [], unknownNames = [] } = statusOf(state as ProgramTypes["state"] | null);
+    for (const port of hiddenPorts) counts.push(countOf("port/reachable", `${id}:${port}`));
+    for (const name of unknownNames) names.add(name);
     if (hosts.includes(id)) counts.push(...probeMissesOf(state).map((miss) => countOf(OBLIGATION_OF_MISS[miss], id)));
   };
   return {
@@ -178,6 +184,10 @@ function watchGaps<T extends MachineTypes>(
     obligations() {
       for (const process of processes) collect(process);
       return joinCounts(counts);
+    },
+    remarks() {
+      for (const process of processes) collect(process);
+      return [...names].map((name) => remark("host/unknown", name));
     },
   };
 }

@@ -20,7 +20,7 @@ export const FAILED_JOIN_LINE =
 
 const POLL: Effect<ProgramTypes> = { kind: "setTimer", name: "launch", minUs: 20_000, maxUs: 200_000 };
 export const EXIT = { kind: "note", name: "exit" } as const;
-const NO_PROGRAM = { connections: [], durations: [], status: { hiddenPorts: [] } } as never;
+const NO_PROGRAM = { connections: [], durations: [], status: {} } as never;
 const IDLE = createProgramState({ exports: {}, seen: null, exitCode: null, printed: [] }, NO_PROGRAM, "");
 
 /** Whether etcd does not run on the host, because it is no member yet, or no longer. */

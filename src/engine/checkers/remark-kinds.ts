@@ -33,8 +33,8 @@ export const REMARKS = {
   "property/doubted": { line: (doubts) => doubts, isOfClauses: true },
   "host/unknown": {
     sentence: (name) =>
-      `lookups of ${name} fail, because it is neither a host in the variable PEERS nor a key of the option services`,
-    line: (names) => `Lookups of ${names} fail; only the hosts in PEERS and the services have names`,
+      `lookups of ${name} fail, because the hosts are named n1, n2 and so on, and the option services has no such key`,
+    line: (names) => `Lookups of ${names} fail; the hosts are n1, n2 and so on, and the keys of services`,
   },
   "port/ambiguous": {
     sentence: (ports) =>

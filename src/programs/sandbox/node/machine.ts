@@ -465,9 +465,9 @@ export function realmOfState(state: ProgramTypes["state"]): RunningProgram {
   return state[HIDDEN].realm;
 }
 
-/** Returns the ports that refused a peer because they are bound to localhost. A container that has not started has none. */
-export function hiddenPortsOf(state: Partial<ProgramTypes["state"]> | null): readonly number[] {
-  return state?.[HIDDEN]?.realm.status.hiddenPorts ?? [];
+/** Returns the status of a program. A model, and a container that has not started, have an empty one. */
+export function statusOf(state: Partial<ProgramTypes["state"]> | null): Partial<ProgramStatus> {
+  return state?.[HIDDEN]?.realm.status ?? {};
 }
 
 /** Starts to record the code of a Node program. Returns undefined for Go, and for a container that has not started. */

@@ -11,7 +11,7 @@ export interface Network<Message> {
    * receives the connections to all unknown hosts, every name has an address.
    */
   addressOf(name: string): string | undefined;
-  /** The first few names for which `addressOf` had no address. */
+  /** The first few names for which `addressOf` had no address. A name with a dot is left out, as that of an outside API. */
   readonly unknownNames: ReadonlySet<string>;
   readonly later: Later;
   send(to: string, message: Message): void;
@@ -114,7 +114,7 @@ export function assignAddresses(
       names.set(known.get(name)!, name);
     }
     const address = known.get(name) ?? known.get(name.toLowerCase());
-    if (address === undefined && unknownNames.size < UNKNOWN_NAMES_MAX) unknownNames.add(name);
+    if (address === undefined && /^[^.]+$/.test(name) && unknownNames.size < UNKNOWN_NAMES_MAX) unknownNames.add(name);
     return address;
   }
   return { addresses: Object.fromEntries(all), names, addressOf, unknownNames };
