@@ -112,6 +112,15 @@ test("a failed lookup is remembered after a restart", () => {
   expect(run(source, { nodes: 1 }, { faults }).remarks).toEqual([expect.stringMatching(/^lookups of cache fail/)]);
 });
 
+test("time passes while a program calls itself until a deadline", () => {
+  const source = `const net = require("net");
+    net.createServer((socket) => socket.pipe(socket)).listen(80);
+    const deadline = Date.now() + 100;
+    const socket = net.connect(80, "localhost", () => socket.write("?"));
+    socket.on("data", () => (Date.now() < deadline ? socket.write("?") : (exports.hasEnded = true)));`;
+  expect(run(source, { nodes: 1 })).toMatchObject({ verdict: { kind: "holds" }, exports: [{ hasEnded: true }] });
+});
+
 test("clients do not use the functions that a program has replaced", () => {
   const source = `
     const [net, http] = [require("net"), require("http")];

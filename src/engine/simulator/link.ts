@@ -174,6 +174,19 @@ function localArrival(link: Link, number: number, nowUs: Micros): Micros {
   return link.lastDueUs;
 }
 
+/** After this many messages of a program to itself without a pause, each further one takes this long. */
+const LOOPBACK = { instantMax: 2000, delayUs: 1000 } as const;
+
+/**
+ * Returns the arrival time of a program's message to itself. It usually takes no time, but a program that calls itself
+ * until a deadline would then never reach that deadline.
+ */
+export function loopbackArrival(link: Link, nowUs: Micros): Micros {
+  link.sent = nowUs > link.lastDueUs ? 1 : link.sent + 1;
+  link.lastDueUs = link.sent > LOOPBACK.instantMax ? nowUs + LOOPBACK.delayUs : nowUs;
+  return link.lastDueUs;
+}
+
 /** Decides whether the message just sent on a cut TCP link waits for the heal. Otherwise its connection breaks. */
 export function outlastsCut(link: Link): boolean {
   return link.cuts > 0 && randomUniform(link.key, link.sent, SALT.reset) < 0.5;

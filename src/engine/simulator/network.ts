@@ -8,6 +8,7 @@ import {
   copyLinkState,
   isHeldBack,
   Link,
+  loopbackArrival,
   outlastsCut,
   resetArrival,
 } from "./link.ts";
@@ -120,7 +121,9 @@ export class Network<T extends MachineTypes> {
   send(from: Process<T>, to: Process<T>, message: T["message"]): SendOutcome {
     const { now } = this.#agenda;
     if (to === from) {
-      this.#agenda.push(now, this.#delivery(from, to, to.incarnation, message));
+      const isProgram = this.#system.retransmits?.(from.id, to.id) === true;
+      const due = isProgram ? loopbackArrival(this.link(from, to), now) : now;
+      this.#agenda.push(due, this.#delivery(from, to, to.incarnation, message));
       return "onItsWay";
     }
     const link = this.link(from, to);
