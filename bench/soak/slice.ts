@@ -58,5 +58,7 @@ function failuresIn({ violations, suites, faults, reasons, interrupted }: Campai
     ...faults.map(({ message, replay = null }) => ({ property: "error", explanation: message, replay })),
   ];
   if (ofRuns.length > 0 || interrupted) return ofRuns;
-  return reasons.map((reason) => ({ property: "undecided", explanation: reason, replay: null }));
+  // A slice may be too short for a rare situation.
+  const others = reasons.filter((reason) => !/none of .* reached /.test(reason));
+  return others.map((reason) => ({ property: "undecided", explanation: reason, replay: null }));
 }

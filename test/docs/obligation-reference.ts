@@ -11,7 +11,7 @@ const SECTIONS = {
   part: "## Needed by every test\n\nEven a shard is undecided without these.",
   whole:
     "## Needed by a whole campaign\n\nA shard, a replay and a campaign without generated runs pass without these. The verdict then names the part that it covers, and `report` checks them when it merges shards.",
-  more: "## Worth more runs\n\nA whole campaign needs these too, but a few runs may miss them by chance. A small campaign therefore adds a quarter more runs at a time. It grows to ten times its size or to 100 runs, whichever is more, but never beyond the default number of runs or `--time`. If something is still missing, it is undecided. Shards and `assertScenario` cannot add runs, so plan more.",
+  more: "## Worth more runs\n\nA whole campaign needs these too, but a few runs may miss them by chance. A small campaign therefore adds a quarter more runs at a time. It grows to ten times its size or to 100 runs, whichever is more, but never beyond `--time` or the default number of runs. A built-in suite may grow to four times that number. If something is still missing, it is undecided. Shards and `assertScenario` cannot add runs, so plan more.",
   extent: "## Named by a pass\n\nA test passes without these, and its verdict line says what it lacks.",
 };
 

@@ -27,6 +27,14 @@ test("a protocol that does nothing is undecided at the default size", async () =
   expect([status, screen]).toEqual([3, expect.stringContaining('none of 60 runs reached "a high number"')]);
 });
 
+test("a built-in suite goes on to four times its default size", async () => {
+  const module = join(FIXTURES, "obligations/short-raft.mjs");
+  const options = ["--seed", "1", "--no-corpus", "--workers", "1", "--json", reports.at("result.json")];
+  await inProcess(["run", module, ...options], reports.path);
+  const [suite] = reports.json<CampaignResult>("result.json").suites;
+  expect(suite).toMatchObject({ defaultRuns: 2, plannedRuns: 8, continued: { afterRuns: 2 } });
+});
+
 test.each([
   ["has its evidence", "common", [], 0],
   ["is a shard", "idle", ["--runs", "2", "--shard", "1/2"], 0],

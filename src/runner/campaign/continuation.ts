@@ -7,6 +7,7 @@ import type { SuiteResult } from "../../engine/harness/results/result.ts";
 import { defaultRunsOf, suiteResultOf } from "../../engine/harness/results/suite-result.ts";
 import { decideSuite } from "../../engine/harness/verdict/decisions.ts";
 import { skippedPropertiesOf } from "../../engine/searches/skipped-properties.ts";
+import { isBuiltInSuite } from "../loader/built-in.ts";
 import { timeLimit, unlessAborted } from "../tasks/abort.ts";
 import type { CorpusRunner } from "./corpus-runner.ts";
 import type { SuiteRun } from "./suite-run.ts";
@@ -18,6 +19,8 @@ import type { SuiteRun } from "./suite-run.ts";
 const GROWTH = 0.25;
 /** A campaign grows to at most this multiple of its planned runs, or to `runs` if that is more. */
 const BOUND = { factor: 10, runs: 100 };
+/** The runs of a built-in suite are known to reach its situations, so it may grow to this multiple of its default size. */
+const BUILT_IN_FACTOR = 4;
 
 export class Continuation {
   /** Has a row if the trial of the listed faults has ended with an error. */
@@ -40,12 +43,13 @@ export class Continuation {
     return { plannedRuns: this.#runs === RUNS_UNBOUNDED ? null : this.#runs, ...(continued && { continued }) };
   }
 
-  /** Returns the number of runs to make next. Only untried fault points take a campaign beyond its default size. */
+  /** Returns the number of runs to make next. Only untried fault points take a user's simulation beyond its default size. */
   async furtherRuns(tally: BatchCollector): Promise<number> {
     const { suite, plan, scope } = this.#run;
     const defaultRuns = scope.defaultRuns ?? defaultRunsOf(suite, plan);
     const owesPoints = plan.runs >= defaultRuns && this.#triesNewPoints(tally);
-    const bound = Math.min(Math.max(BOUND.factor * plan.runs, BOUND.runs), defaultRuns);
+    const runsMax = isBuiltInSuite(suite) ? BUILT_IN_FACTOR * defaultRuns : defaultRuns;
+    const bound = Math.min(Math.max(BOUND.factor * plan.runs, BOUND.runs), runsMax);
     const left = owesPoints ? Number.POSITIVE_INFINITY : bound - this.#runs;
     const hasFailed = tally.violationCount + tally.faults.length + tally.unknown.length > 0 || this.#files.hasFailed;
     if (left <= 0 || hasFailed || plan.shard.of > 1) return 0;
