@@ -29,11 +29,11 @@ beforeEach(({ skip }) => {
 });
 
 /**
- * Returns the attribution of the first violation of a scenario, or null if it holds with that many seeds.
+ * Runs a scenario with that many seeds, and yields the attribution of each violation.
  *
  * @param file defaults to the finding's own scenario
  */
-async function attributeFirstViolation(name: string, id: string, seeds: number, file?: string) {
+async function* attributions(name: string, id: string, seeds: number, file?: string) {
   const suite = await patched.suite(name);
   const findings = loadFindings([suite]);
   const path = file ?? findings.find((one) => one.id === id)!.finding.scenario!;
@@ -42,24 +42,26 @@ async function attributeFirstViolation(name: string, id: string, seeds: number, 
   const attributor = new ViolationAttributor(patched, suite.name, findingsForWorkers(findings), null);
   for (let seed = scenario.seed; seed < scenario.seed + seeds; seed++) {
     const { verdict } = runScenario(suite, { ...scenario, seed });
-    if (verdict.kind === "violated") return attributor.attribute({ ...scenario, seed }, verdict.violation);
+    if (verdict.kind === "violated") yield attributor.attribute({ ...scenario, seed }, verdict.violation);
   }
-  return null;
 }
 
 test.each(Object.entries(SOURCES).flatMap(([name, { fixes }]) => Object.keys(fixes).map((id) => [id, name])))(
   "the real code shows %s, and its fix explains it",
   { timeout: BUILD_MS },
   async (id, name) => {
-    expect(await attributeFirstViolation(name, id, SEEDS)).toEqual({ kind: "known", findings: [id] });
+    const { value } = await attributions(name, id, SEEDS).next();
+    expect(value).toEqual({ kind: "known", findings: [id] });
   },
 );
 
-test("a known finding explains a DaemonSet's second deletion of a pod", { timeout: BUILD_MS }, async () => {
+test("a known finding explains each surplus deletion of a DaemonSet's pods", { timeout: BUILD_MS }, async () => {
   const id = "daemonset-miscounts-deletions";
   const file = "scenarios/real/daemon-deletion-counted-twice.yaml";
-  // About one order of goroutines in a hundred shows it.
-  expect(await attributeFirstViolation("control-plane", id, 1000, file)).toEqual({ kind: "known", findings: [id] });
+  // About one order of goroutines in twenty shows it.
+  const all = await Array.fromAsync(attributions("control-plane", id, 600, file));
+  expect(all.length).toBeGreaterThan(10);
+  expect(all).toEqual(all.map(() => ({ kind: "known", findings: [id] })));
 });
 
 test("a campaign has the same hash on one and on two workers", { timeout: BUILD_MS }, () => {

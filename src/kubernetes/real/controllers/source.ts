@@ -88,10 +88,11 @@ const FIXES: RealSource["fixes"] = {
   ],
   "daemonset-miscounts-deletions": [
     before(DAEMON, EXPECT_DAEMON_PODS, "expectDeletions(dsKey, podsToDelete[:deleteDiff])"),
-    before(
+    // This is the body of DeletionObserved. A sync may set new expectations while GetExpectations waits for its lock.
+    replacing(
       DAEMON,
-      'logger.V(4).Info("Pod deleted"',
-      "if ignoresDeletion(dsKey, pod.Name) { dsc.enqueueDaemonSet(ds); return }",
+      "dsc.expectations.DeletionObserved(logger, dsKey)\n\tdsc.enqueueDaemonSet(ds)",
+      "if exp, exists, _ := dsc.expectations.GetExpectations(dsKey); !ignoresDeletion(dsKey, pod.Name) && exists { exp.Add(0, -1) }\n\tdsc.enqueueDaemonSet(ds)",
     ),
     first(
       DAEMON,
