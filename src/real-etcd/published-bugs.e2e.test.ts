@@ -13,7 +13,7 @@ const BUGS = [
   ["15220", "v3.5.2", /from revision 2.*asks for the progress.*no changes up to revision 2/s],
   ["15271", "v3.5.2", /"v2" at revision 2.*applied snapshot.*"v2" at revision 2/s],
   ["18089", "v3.5.2", /deleted, revision (\d+).*compact-revision=\1 .*from revision \1/s],
-  ["18667", "v3.5.2", /get k2 at revision 1, put .*ERROR compacted.*: revision 12/s],
+  ["18667", "v3.5.2", /get k2 at revision 1, put .*must fail .* leave revision 9.* at revision 11/s],
   ["20221-progress", "v3.5.2", /from revision 20.*no changes up to revision 3/s],
   ["19179", "v3.5.17", /deleted, revision 4.*resume scheduled compaction .*revision=4.*from revision 4/s],
   ["20221-events", "v3.5.17", /from revision 20.*applied snapshot.*at revision 14/s],

@@ -9,6 +9,8 @@ simulate("etcd", {
   program: new URL(".", import.meta.url),
   nodes: HOSTS.length,
   port: 2379,
+  // etcd calls this at every start, but needs the result only if it has no URLs to advertise.
+  allowUnsupported: ["the stub go.etcd.io/etcd/pkg/v3/netutil.GetDefaultHost"],
   env: (name) => ({
     ETCD_NAME: name,
     ETCD_UNSUPPORTED_ARCH: "wasm",

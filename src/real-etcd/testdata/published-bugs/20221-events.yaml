@@ -1,8 +1,8 @@
-# When it was saved: stream c1@2240000/1 of c1 at m3 is told of revision 14, though it starts at 20
+# When it was saved: stream c1@2220000/1 of c1 at m3 is told of revision 14, though it starts at 20
 suite: store
 module: seatrial:real?suite=store&release=v3.5.17
 title: Regression of store/watch-filter
-seed: 2612859900
+seed: 7
 system:
   members: 3
   clients: 1
