@@ -4,7 +4,7 @@ title: A DaemonSet deletes a surplus pod at once, and then begins its rolling up
 suite: control-plane
 module: seatrial:real?suite=control-plane
 component: daemonset
-seed: 46
+seed: 54
 
 system:
   nodes: 1

@@ -87,17 +87,14 @@ const FIXES: RealSource["fixes"] = {
     after(DAEMON, "dsc.nodeLister = nodeInformer.Lister()", "dsc.watchDeletedNodes(nodeInformer.Informer())"),
   ],
   "daemonset-miscounts-deletions": [
-    before(DAEMON, EXPECT_DAEMON_PODS, "expectDeletions(dsKey, podsToDelete[:deleteDiff])"),
-    // This is the body of DeletionObserved. A sync may set new expectations while GetExpectations waits for its lock.
+    before(DAEMON, EXPECT_DAEMON_PODS, "expectDeletions(ds, podsToDelete[:deleteDiff])"),
+    before(DAEMON, 'logger.V(4).Info("Pod deleted"', "forgetDeletion(ds, pod.Name)"),
+    first(DAEMON, "podsToDelete[ix], ds); err != nil", "forgetDeletion(ds, podsToDelete[ix])"),
+    and(DAEMON, "SatisfiedExpectations(klog.FromContext(ctx), key)", "!awaitsDeletion(ds)"),
     replacing(
       DAEMON,
-      "dsc.expectations.DeletionObserved(logger, dsKey)\n\tdsc.enqueueDaemonSet(ds)",
-      "if exp, exists, _ := dsc.expectations.GetExpectations(dsKey); !ignoresDeletion(dsKey, pod.Name) && exists { exp.Add(0, -1) }\n\tdsc.enqueueDaemonSet(ds)",
-    ),
-    first(
-      DAEMON,
-      "podsToDelete[ix], ds); err != nil",
-      "if ignoresDeletion(dsKey, podsToDelete[ix]) { dsc.expectations.RaiseExpectations(logger, dsKey, 0, 1) }",
+      "SatisfiedExpectations(logger, dsKey)",
+      "SatisfiedExpectations(logger, dsKey) || awaitsDeletion(ds)",
     ),
   ],
   "daemonset-relabels-outdated-pods": [
