@@ -115,10 +115,12 @@ test("a failed lookup is remembered after a restart", () => {
 test("time passes while a program calls itself until a deadline", () => {
   const source = `const net = require("net");
     net.createServer((socket) => socket.pipe(socket)).listen(80);
-    const deadline = Date.now() + 100;
+    const deadline = Date.now() + 400;
     const socket = net.connect(80, "localhost", () => socket.write("?"));
     socket.on("data", () => (Date.now() < deadline ? socket.write("?") : (exports.hasEnded = true)));`;
-  expect(run(source, { nodes: 1 })).toMatchObject({ verdict: { kind: "holds" }, exports: [{ hasEnded: true }] });
+  const { verdict, exports, remarks } = run(source, { nodes: 1 });
+  expect([verdict, exports]).toEqual([{ kind: "holds" }, [{ hasEnded: true }]]);
+  expect(remarks).toEqual([expect.stringContaining("in a loop without a timer")]);
 });
 
 test("clients do not use the functions that a program has replaced", () => {

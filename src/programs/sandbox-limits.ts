@@ -147,8 +147,10 @@ function stepsReturn<T extends MachineTypes>(
         onBoot: check,
         onStep: check,
         onSend({ id }, to, message) {
-          if (id !== to && programs.has(id) && programs.has(to))
-            flood.add(id, to, message as ProgramTypes["message"], context.now());
+          if (!programs.has(id) || !programs.has(to)) return;
+          const sent = message as ProgramTypes["message"];
+          // A program's other messages to itself stand for its disk and its standard streams.
+          if (id !== to || sent.kind === "data") flood.add(id, to, sent, context.now());
         },
         slowness: () => flood.explain(),
         atEnd,

@@ -175,7 +175,7 @@ function localArrival(link: Link, number: number, nowUs: Micros): Micros {
 }
 
 /** After this many messages of a program to itself without a pause, each further one takes this long. */
-const LOOPBACK = { instantMax: 2000, delayUs: 1000 } as const;
+const LOOPBACK = { instantMax: 2000, delayUs: 100 } as const;
 
 /**
  * Returns the arrival time of a program's message to itself. It usually takes no time, but a program that calls itself

@@ -1,4 +1,4 @@
-/** Lets a small campaign go on until it has the evidence that a pass needs. */
+/** Lets a campaign go on until it has the evidence that a pass needs. */
 import { reasonOf } from "../../engine/checkers/decide.ts";
 import { type ObligationCounts, unmetCounts } from "../../engine/checkers/obligations.ts";
 import { type BatchCollector, RUNS_UNBOUNDED } from "../../engine/harness/campaign/campaign.ts";
