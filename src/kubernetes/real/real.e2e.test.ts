@@ -59,9 +59,12 @@ test("a known finding explains each surplus deletion of a DaemonSet's pods", { t
   const id = "daemonset-miscounts-deletions";
   const file = "scenarios/real/daemon-deletion-counted-twice.yaml";
   // About one order of goroutines in twenty shows it.
-  const all = await Array.fromAsync(attributions("control-plane", id, 600, file));
-  expect(all.length).toBeGreaterThan(10);
-  expect(all).toEqual(all.map(() => ({ kind: "known", findings: [id] })));
+  let violations = 0;
+  for await (const attribution of attributions("control-plane", id, 600, file)) {
+    expect(attribution).toEqual({ kind: "known", findings: [id] });
+    violations++;
+  }
+  expect(violations).toBeGreaterThan(10);
 });
 
 test("a campaign has the same hash on one and on two workers", { timeout: BUILD_MS }, () => {
