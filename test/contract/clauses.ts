@@ -6,7 +6,7 @@ import type { CampaignResult } from "../../src/engine/harness/results/result.ts"
 import { TestRedis } from "../../src/runner/queue/testing.ts";
 import type { Finished } from "../cli.ts";
 import type { Campaign } from "./project.ts";
-import { type Row, SHRINK_TIME, type Violation } from "./row.ts";
+import { type Row, SHRINK_TIME, type Size, type Violation } from "./row.ts";
 
 export interface Clause {
   readonly name: string;
@@ -96,6 +96,11 @@ function checkNew(row: Row): void {
   expect(campaign.result.preexisting).toEqual([]);
 }
 
+/** After a change of timing, two runs may give a comparison too little evidence, which leaves it undecided. */
+function withRunsToCompare({ seed, runs }: Size): Size {
+  return { seed, runs: Math.max(runs, 20) };
+}
+
 /** Commits the bug, makes a harmless edit, and expects that no violation is blamed on it. */
 function checkPreexisting(row: Row, harmless: readonly Edit[], changesRuns: boolean): void {
   const before = row.unshrunk;
@@ -104,7 +109,7 @@ function checkPreexisting(row: Row, harmless: readonly Edit[], changesRuns: bool
   const failure = row.violationOf(before).scenarioFile!;
   const command = row.isDirected
     ? ["run", row.subject.target, "--scenario", failure, "--workers", "1"]
-    : row.command(changesRuns ? row.findSize() : row.size);
+    : row.command(changesRuns ? withRunsToCompare(row.findSize()) : row.size);
   const { result, stdout } = row.project.campaign([...command, "--no-shrink", "--base", base]);
   expect(result.violations, stdout).toEqual([]);
   expect(result.preexisting, stdout).not.toEqual([]);
