@@ -33,6 +33,9 @@ export class BatchBuilder {
   readonly #hashes: BatchResult["hashes"][number][] = [];
   readonly #details: BatchResult[] = [];
   #run = 0;
+  #eventsBeforeRun = 0;
+  /** The hash of the current run, once the main search has made it. */
+  #runHash: string | undefined;
   /** The hash of each search for the current run. */
   #jobHashes: string[] = [];
   /** The situations and remarks of the current run. Each counts once for a run and all its attempts together. */
@@ -49,15 +52,20 @@ export class BatchBuilder {
 
   beginRun(run: number): void {
     this.#run = run;
+    this.#eventsBeforeRun = this.#sums.events;
+    this.#runHash = undefined;
     this.#counted.clear();
     this.#jobHashes = [];
   }
 
   /** Counts the current run number if no main search does so. Its hash is then that of the side searches. */
   endRun(): void {
-    if (!lacksMainSearch(this.#sums.bySearch)) return;
-    this.#sums.runs++;
-    this.#hashes.push({ run: this.#run, hash: hashTexts(this.#jobHashes) });
+    if (lacksMainSearch(this.#sums.bySearch)) {
+      this.#sums.runs++;
+      this.#runHash = hashTexts(this.#jobHashes);
+    }
+    if (this.#runHash === undefined) return;
+    this.#hashes.push({ run: this.#run, hash: this.#runHash, events: this.#sums.events - this.#eventsBeforeRun });
   }
 
   addAttempt(search: ChosenSearch, { result, screened, notes, details }: AttemptOutcome, place: NumberedRun): void {
@@ -69,7 +77,7 @@ export class BatchBuilder {
     figures.reached = figures.reached.filter((id) => this.#isFirst(id));
     if (row.isMain) {
       addRun(sums, figures, this.#run);
-      this.#hashes.push({ run: this.#run, hash: result.hash });
+      this.#runHash = result.hash;
     } else addCoverage(sums, figures, this.#run);
     if (!row.isMain && !strategy.isPartial) {
       sums.virtualUs += result.virtualUs;

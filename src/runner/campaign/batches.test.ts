@@ -1,7 +1,8 @@
+import { setTimeout } from "node:timers/promises";
 import { expect, test } from "vitest";
-import { type FoundViolation, joinBatches } from "../../engine/harness/campaign/campaign.ts";
+import { type BatchResult, type FoundViolation, joinBatches } from "../../engine/harness/campaign/campaign.ts";
 import { raftSuite } from "../../raft-suites/raft/suite.ts";
-import { runCampaign } from "./batches.ts";
+import { runCampaign, type Turn } from "./batches.ts";
 
 const plan = { suite: "raft", profile: raftSuite.profiles.smoke!, seed: 1, runs: 5, shard: { index: 0, of: 1 } };
 const options = { bail: true, selfCheck: false, secondsMax: 10, runSecondsMax: 10, signal: AbortSignal.any([]) };
@@ -33,7 +34,7 @@ test.each([1, 3])("interleaved work follows its run, and its violation stops %i 
   const order: string[] = [];
   const make = async (runs: readonly number[]) => {
     order.push(`run ${runs}`);
-    return { ...joinBatches([]), hashes: runs.map((run) => ({ run, hash: "1" })) };
+    return { ...joinBatches([]), hashes: runs.map((run) => ({ run, hash: "1", events: 1 })) };
   };
   const interleaved = {
     runs: 4,
@@ -42,4 +43,25 @@ test.each([1, 3])("interleaved work follows its run, and its violation stops %i 
   const { tally, ...end } = await runCampaign({ places, batchRuns: null, make }, plan, { ...options, interleaved });
   expect([end, tally.runHashes().match(/\d:/g)]).toEqual([{ stoppedBy: "bail", lastRun: 1 }, ["0:", "1:"]]);
   if (places === 1) expect(order).toEqual(["run 0", "files 0", "run 1", "files 1"]);
+});
+
+test("a batch has its turn after the lower runs and their interleaved work, in whatever order they end", async () => {
+  const order: string[] = [];
+  const make = async ([run]: readonly number[]) => {
+    await setTimeout(10 * (3 - run!));
+    return { ...joinBatches([]), hashes: [{ run: run!, hash: "1", events: 1 }] };
+  };
+  const screenBatch = async (batch: BatchResult, turn: Turn) => {
+    // Run 1 has nothing to decide, so it does not wait.
+    if (batch.hashes[0]!.run !== 1) await turn;
+    order.push(`run ${batch.hashes[0]!.run}`);
+    return batch;
+  };
+  const interleaved = {
+    runs: 3,
+    make: (runs: readonly number[], turn: Turn) => turn.then(() => order.push(`files ${runs}`) < 0),
+  };
+  const screened = { ...options, bail: false, screen: { screenBatch, isNew: async () => true }, interleaved };
+  await runCampaign({ places: 3, batchRuns: 1, make }, { ...plan, runs: 3 }, screened);
+  expect(order).toEqual(["run 1", "run 0", "files 0", "files 1", "run 2", "files 2"]);
 });

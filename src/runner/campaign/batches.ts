@@ -4,7 +4,6 @@ import {
   BatchCollector,
   type BatchResult,
   type CampaignPlan,
-  type FoundViolation,
   joinBatches,
   runCount,
   runNumbersOf,
@@ -36,11 +35,18 @@ export interface CampaignOptions extends BatchOptions {
   readonly onBatch?: (batch: BatchResult, tally: BatchCollector) => void;
 }
 
+/**
+ * Resolves when all batches with lower run numbers have ended, together with their screening and interleaved work. A
+ * decision that depends on earlier ones waits for this, so that it does not depend on the speed of the workers.
+ */
+export type Turn = Promise<void>;
+
 /** Decides which violations count, before the campaign sees them. */
 export interface Screen {
-  isNew(found: FoundViolation): Promise<boolean>;
+  /** Whether the first violation of a batch counts. */
+  isNew(batch: BatchResult, turn: Turn): Promise<boolean>;
   /** Returns a batch without the violations that do not count, and records those. */
-  screenBatch(batch: BatchResult): Promise<BatchResult>;
+  screenBatch(batch: BatchResult, turn: Turn): Promise<BatchResult>;
 }
 
 /** Other work that alternates with the first runs of a campaign. */
@@ -48,7 +54,7 @@ export interface InterleavedWork {
   /** The number of runs that are followed by such work. */
   readonly runs: number;
   /** Does the work that follows these runs. Returns whether it has found a violation. */
-  make(runs: readonly number[]): Promise<boolean>;
+  make(runs: readonly number[], turn: Turn): Promise<boolean>;
 }
 
 export interface CampaignOutcome {
@@ -98,6 +104,7 @@ export async function runCampaign(
   let lanes = runner.places;
   let next = 0;
   let batchRuns = 1;
+  let nextTurn: Turn = Promise.resolve();
   let lastRun = Number.POSITIVE_INFINITY;
   const stopAfter = (run: number) => {
     lastRun = Math.min(lastRun, run);
@@ -123,24 +130,31 @@ export async function runCampaign(
     return runNumbersOf(plan, first, next - first);
   }
 
+  async function runBatch(runs: readonly number[], turn: Turn): Promise<void> {
+    const batchStarted = performance.now();
+    const batch = await makeScreened(runner, runs, options, giveUp.signal, turn);
+    if (batch === null) return;
+    tally.add(batch);
+    if (bail) batches.push(batch);
+    const failure = batch.violations[0] ?? batch.faults.find(isConditionError);
+    if (bail && failure !== undefined) stopAfter(failure.run);
+    // Only a campaign that cannot pass any more leaves out its remaining runs.
+    if (batch.isFinal && batch.violations.length + batch.unknown.length > 0) next = count;
+    if (batch.faults.some(endsCampaign)) next = count;
+    onBatch?.(batch, tally);
+    const fitting = Math.round((runs.length * BATCH_SECONDS) / Math.max(secondsSince(batchStarted), 0.001));
+    batchRuns = Math.max(1, Math.min(fitting, batchRuns * 4, BATCH_RUNS_MAX));
+    if (runs.at(-1)! < lastRun && (await interleaved?.make(runs, turn)) && bail) stopAfter(runs.at(-1)!);
+  }
+
   /** Executes batches one after the other, and starts another lane when the runner gains capacity. */
   async function runLane(): Promise<void> {
     const more: Promise<void>[] = [];
     for (let runs = takeRuns(); runs.length > 0; runs = takeRuns()) {
-      const batchStarted = performance.now();
-      const batch = await makeScreened(runner, runs, options, giveUp.signal);
-      if (batch === null) continue;
-      tally.add(batch);
-      if (bail) batches.push(batch);
-      const failure = batch.violations[0] ?? batch.faults.find(isConditionError);
-      if (bail && failure !== undefined) stopAfter(failure.run);
-      // Only a campaign that cannot pass any more leaves out its remaining runs.
-      if (batch.isFinal && batch.violations.length + batch.unknown.length > 0) next = count;
-      if (batch.faults.some(endsCampaign)) next = count;
-      onBatch?.(batch, tally);
-      const fitting = Math.round((runs.length * BATCH_SECONDS) / Math.max(secondsSince(batchStarted), 0.001));
-      batchRuns = Math.max(1, Math.min(fitting, batchRuns * 4, BATCH_RUNS_MAX));
-      if (runs.at(-1)! < lastRun && (await interleaved?.make(runs)) && bail) stopAfter(runs.at(-1)!);
+      const turn = nextTurn;
+      const ended = Promise.withResolvers<void>();
+      nextTurn = turn.then(() => ended.promise);
+      await runBatch(runs, turn).finally(ended.resolve);
       if (lanes >= runner.places) continue;
       lanes++;
       const lane = runLane();
@@ -171,16 +185,16 @@ async function makeScreened(
   runs: readonly number[],
   { screen, bail }: CampaignOptions,
   giveUp: AbortSignal,
+  turn: Turn,
 ): Promise<BatchResult | null> {
   if (screen === undefined) return runner.make(runs, giveUp);
   const parts: BatchResult[] = [];
   for (let left = runs; left.length > 0;) {
     // A new violation needs none of the later attempts of its run. After any other, the batch is made again with them.
     let made = await runner.make(left, giveUp, bail);
-    const [first] = made?.violations ?? [];
-    if (bail && first !== undefined && !(await screen.isNew(first))) made = await runner.make(left, giveUp);
+    if (bail && made?.violations.length && !(await screen.isNew(made, turn))) made = await runner.make(left, giveUp);
     if (made === null) break;
-    parts.push(await screen.screenBatch(made));
+    parts.push(await screen.screenBatch(made, turn));
     if (!bail || made.violations.length === 0 || parts.at(-1)!.violations.length > 0) break;
     left = left.filter((run) => run > made.violations.at(-1)!.run);
   }

@@ -9,7 +9,7 @@ import { type CorpusEntry, lacksOwnFile, type Mismatch, mismatchOf, scenarioOfEn
 import { ownerOf } from "../scenarios/failure-owner.ts";
 import { isSavedRegression } from "../scenarios/saved-regressions.ts";
 import { unlessAborted } from "../tasks/abort.ts";
-import type { CampaignOutcome, InterleavedWork, StopReason } from "./batches.ts";
+import type { CampaignOutcome, InterleavedWork, StopReason, Turn } from "./batches.ts";
 import { type CorpusRun, runCorpusEntry } from "./corpus-run.ts";
 import type { SuiteRun } from "./suite-run.ts";
 
@@ -33,6 +33,12 @@ export interface JudgedRun extends CorpusRun {
   readonly mismatch: Mismatch | null;
   /** Whether the base has that mismatch too. */
   readonly isPreexisting: boolean;
+}
+
+/** The batch of generated runs after which some files run. */
+export interface FollowedBatch {
+  readonly turn: Turn;
+  readonly lastRun: number;
 }
 
 export class CorpusRunner {
@@ -92,10 +98,11 @@ export class CorpusRunner {
   interleaved(onFile: () => void): InterleavedWork {
     return {
       runs: Math.ceil(this.#later.length / this.#filesPerRun),
-      make: (runs) =>
+      make: (runs, turn) =>
         this.#runFiles(
           this.#later.slice(this.#filesBefore(runs[0]!), this.#filesBefore(runs.at(-1)!) + this.#filesPerRun),
           onFile,
+          { turn, lastRun: runs.at(-1)! },
         ),
     };
   }
@@ -177,7 +184,7 @@ export class CorpusRunner {
   }
 
   /** Returns whether one of the files fails. A file that an interrupt or the deadline has cut off gets no answer. */
-  async #runFiles(entries: readonly CorpusEntry[], onFile: () => void): Promise<boolean> {
+  async #runFiles(entries: readonly CorpusEntry[], onFile: () => void, after?: FollowedBatch): Promise<boolean> {
     const { pool, signal, selfCheck, triage, progress } = this.#run;
     if (this.#timeUp.aborted) return false;
     const answers = await Promise.all(
@@ -196,7 +203,7 @@ export class CorpusRunner {
       if (answer instanceof Error || answer === null) continue;
       const { entry, result, findings } = answer;
       const own = { ...answer, mismatch: mismatchOf(entry, result, findings), isPreexisting: false };
-      const judged = (await triage?.judgeFile(own)) ?? own;
+      const judged = (await triage?.judgeFile(own, after)) ?? own;
       this.#answers.set(entries[i]!, judged);
       const { mismatch, isPreexisting } = judged;
       if (mismatch === null || isPreexisting) continue;

@@ -24,8 +24,8 @@ import { BaseComparer } from "../change/violations/base-comparer.ts";
 import type { ReplayCommands } from "../replay/command.ts";
 import { type CorpusEntry, lacksOwnFile, type Mismatch, mismatchOf, scenarioOfEntry } from "../scenarios/corpus.ts";
 import { foundRunOf } from "../scenarios/failure-files.ts";
-import type { Screen } from "./batches.ts";
-import type { JudgedRun } from "./corpus-runner.ts";
+import type { Screen, Turn } from "./batches.ts";
+import type { FollowedBatch, JudgedRun } from "./corpus-runner.ts";
 import type { RunContext } from "./suite-run.ts";
 import { ViolationCollector } from "./violations.ts";
 
@@ -38,7 +38,8 @@ interface Subject {
 
 /**
  * Compares every violating run with the base, before the campaign groups violations by cause or stops at one. So a
- * pre-existing violation never stands in for a new one.
+ * pre-existing violation never stands in for a new one. Comparisons share a budget and their evidence, so they are made
+ * one at a time, in the order of the runs.
  */
 export class Triage implements Screen {
   readonly #context: RunContext;
@@ -55,8 +56,6 @@ export class Triage implements Screen {
   readonly #accepted = new Map<string, boolean>();
   /** The comparisons that {@link isNew} has made, until their batches are screened. */
   readonly #early = new Map<string, Comparison>();
-  /** Settles when the latest comparison has ended. The base makes one run at a time. */
-  #latest: Promise<unknown> = Promise.resolve();
 
   constructor(base: Base, context: RunContext, suite: AnySuite, plan: CampaignPlan, commands: ReplayCommands) {
     this.#context = context;
@@ -69,14 +68,18 @@ export class Triage implements Screen {
     this.#collector = new ViolationCollector({ ...context, failures, shrink: false }, suite, commands);
   }
 
-  async isNew(found: FoundViolation): Promise<boolean> {
+  async isNew(batch: BatchResult, turn: Turn): Promise<boolean> {
+    const found = batch.violations[0]!;
+    this.#comparer.budget.record(batch.hashes);
+    // The violation may have cut its own run short.
+    await this.#waitFor(turn, found.run - this.#plan.shard.of);
     const comparison = this.#settled(found) ?? (await this.#compare(found));
     this.#early.set(keyOf(found), comparison);
     return counts(comparison);
   }
 
-  async screenBatch(batch: BatchResult): Promise<BatchResult> {
-    this.#comparer.budget.earn(batch.sums);
+  async screenBatch(batch: BatchResult, turn: Turn): Promise<BatchResult> {
+    this.#comparer.budget.record(batch.hashes);
     const violations: FoundViolation[] = [];
     const known: KnownRun[] = [];
     const unknown = [...batch.unknown];
@@ -87,6 +90,7 @@ export class Triage implements Screen {
         known.push({ ...found, findings });
         continue;
       }
+      await this.#waitFor(turn, found.run);
       const comparison =
         this.#early.get(keyOf(found)) ?? this.#settled(found) ?? (await this.#compare(found, { findings }));
       this.#early.delete(keyOf(found));
@@ -104,8 +108,12 @@ export class Triage implements Screen {
     return { ...batch, violations, known, unknown };
   }
 
-  /** Compares the mismatch of a corpus file with the base, or else a violation that only known findings excuse. */
-  async judgeFile(run: JudgedRun): Promise<JudgedRun> {
+  /**
+   * Compares the mismatch of a corpus file with the base, or else a violation that only known findings excuse.
+   *
+   * @param after the batch that the file follows, if the campaign's runs are under way
+   */
+  async judgeFile(run: JudgedRun, after?: FollowedBatch): Promise<JudgedRun> {
     const { entry, result } = run;
     const findings = run.findings !== null && this.#mustCompare(run.findings) ? run.findings : undefined;
     const mismatch = run.mismatch ?? (findings === undefined ? null : mismatchOf(entry, result, null));
@@ -124,6 +132,7 @@ export class Triage implements Screen {
       return judged(newBecause("The variations of regression tests are not compared with the base."));
     const found = { scenario: scenarioOfEntry(entry), violation: verdict.violation, hash, events };
     const isTest = entry.kind === "scenario" && !lacksOwnFile(entry) && findings === undefined;
+    await this.#waitFor(after?.turn, after?.lastRun ?? Number.POSITIVE_INFINITY);
     const comparison = await this.#compare(found, { file: isTest ? entry.file : undefined, findings });
     if (comparison.kind === "undecided") {
       const reason = this.#describeDoubt(found, comparison);
@@ -154,6 +163,12 @@ export class Triage implements Screen {
 
   close(): Promise<void> {
     return this.#comparer.close();
+  }
+
+  /** Waits for the comparisons of earlier runs, and gives the next one the budget of the runs up to `lastRun`. */
+  async #waitFor(turn: Turn | undefined, lastRun: number): Promise<void> {
+    await turn;
+    this.#comparer.budget.earnUpTo(lastRun);
   }
 
   /** Skips the comparison of a violation that could change neither the verdict nor the reported counterexamples. */
@@ -201,9 +216,7 @@ export class Triage implements Screen {
     const isKnown = findings.length > 0;
     const added = this.#findingsOf(findings).find((finding) => !this.#isAccepted(finding.file));
     const isAccepted = isKnown && added === undefined;
-    const comparing = this.#latest.then(() => this.#comparer.compare(found, { file, isKnown, isAccepted }));
-    this.#latest = comparing;
-    const { kind, reason } = await comparing;
+    const { kind, reason } = await this.#comparer.compare(found, { file, isKnown, isAccepted });
     if (!isKnown || kind === "preexisting") return { kind, reason };
     if (added !== undefined)
       return {

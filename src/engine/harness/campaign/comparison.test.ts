@@ -5,7 +5,7 @@ import { randomUniform } from "../../simulator/random.ts";
 import { varyScenario } from "../shrinking/variations.ts";
 import type { Scenario } from "../suite/scenario.ts";
 import { scenarioOf } from "./campaign.ts";
-import { compareWithBase, type History, type Outcome } from "./comparison.ts";
+import { compareWithBase, type History, type Outcome, type Versions } from "./comparison.ts";
 
 const TIMED = scenarioOf(COUNTER, { seed: 1, profile: COUNTER.profiles["quick"]! }, 3);
 const SCRIPT: Scenario = { ...TIMED, schedule: { kind: "script", allows: [], events: [{ kind: "wait", ms: 100 }] } };
@@ -23,13 +23,15 @@ const withBug =
 
 const inFunction = (name: string): Outcome => ({ ...FAILS, hash: name, function: { name, file: "machine.ts" } });
 
-function compare(base: Code, change: Code, scenario = TIMED, goesOn = (_made: number) => true, history?: History) {
+function compare(base: Code, change: Code, scenario = TIMED, limits: Partial<Versions> = {}, history?: History) {
   const versions = {
     suite: COUNTER,
     runAtBase: async (one: Scenario) => base(one),
     runWithChange: async (one: Scenario) => change(one),
     decisiveFunction: async () => ({ name: "vote", file: "machine.ts" }),
-    goesOn,
+    goesOn: () => true,
+    hasBudget: () => true,
+    ...limits,
   };
   return compareWithBase({ scenario, violation: VIOLATION, hash: "found", events: 100 }, versions, history);
 }
@@ -140,14 +142,29 @@ describe("a violation", () => {
     ["never", () => HOLDS, 3, "undecided"],
     ["less often", withBug(0.3, 1), 8, "undecided"],
     ["only in another way", () => ({ ...FAILS, property: "q" }), 4, "new"],
-  ])("whose budget ends while the base fails %s", async (_, base, made, kind) => {
+  ])("whose time ends while the base fails %s", async (_, base, made, kind) => {
     const comparison = await compare(
       (scenario) => (scenario === TIMED ? HOLDS : base(scenario)),
       () => FAILS,
       TIMED,
-      (variations) => variations < made,
+      { goesOn: (variations) => variations < made },
     );
     expect(comparison.kind).toBe(kind);
+  });
+
+  test("gets variations after others have used up the budget, if it is the first of its kind", async () => {
+    const history: History = new Map();
+    const kindWithoutBudget = async () =>
+      (
+        await compare(
+          () => HOLDS,
+          () => FAILS,
+          TIMED,
+          { hasBudget: () => false },
+          history,
+        )
+      ).kind;
+    expect([await kindWithoutBudget(), await kindWithoutBudget()]).toEqual(["new", "undecided"]);
   });
 
   test("of a script is pre-existing if the base needs a longer wait, but not if it only fails by chance", async () => {
@@ -180,6 +197,7 @@ describe("a violation that the base explains in other words", () => {
       runWithChange: async () => ({ ...FAILS, code: "two", hash: "changed" }),
       decisiveFunction: async () => null,
       goesOn: () => true,
+      hasBudget: () => true,
     };
     expect(await compareWithBase(found, versions)).toMatchObject({ kind: isPreexisting ? "preexisting" : "new" });
   });

@@ -42,8 +42,10 @@ export interface Versions {
   runWithChange(scenario: Scenario): Promise<Outcome>;
   /** Returns the function of the decisive step of the compared violation. */
   decisiveFunction(): Promise<Identity["function"]>;
-  /** Called before each variation, with the number of finished ones. Returns false when the budget is used up. */
+  /** Called before each variation, with the number of finished ones. Returns false when the time is up. */
   goesOn(variations: number): boolean;
+  /** Whether the budget that all comparisons of the campaign share allows another variation. */
+  hasBudget(): boolean;
 }
 
 /** For each kind of violation, the sums of the comparisons that a campaign has made so far. */
@@ -68,6 +70,8 @@ interface Counts {
 
 /** The fewest variations after which a violation can be pre-existing, unless its run is identical at the base. */
 const VARIATIONS_MIN = 4;
+/** The variations that the first violation of each kind gets even if other violations have used up the budget. */
+const FIRST_VARIATIONS = 12;
 /** One version clearly fails more often if it has this many failures of its own, beyond three times those of the other. */
 const CLEAR_LEAD = 10;
 /** The number of shifted failures that show that a change has only moved a bug to other runs. */
@@ -159,7 +163,8 @@ async function compareVariations(
   const isSeenAtBase = () => count().both + count().baseOnly + earlier.both + earlier.baseOnly > 0;
   let made = 0;
   for (let number = 0; number < variationsMax(events); number++) {
-    if (!versions.goesOn(made)) {
+    const isAffordable = (earlier.comparisons === 0 && number < FIRST_VARIATIONS) || versions.hasBudget();
+    if (!isAffordable || !versions.goesOn(made)) {
       if (!isSeenAtBase() && count().changeOnly > VARIATIONS_MIN) return { kind: "new", made };
       return { kind: "undecided", made, note: ` The comparison has used up its time. Give more --runs. ${ADVICE}` };
     }

@@ -160,8 +160,9 @@ export class BaseComparer {
       decisiveFunction,
       goesOn: (made) => {
         progress.update(`comparing ${property} with the base, ${pluralize(made, "variation")}`);
-        return !signal.aborted && secondsSince(started) < runSecondsMax && this.budget.isBelow(isAccepted ? 0.5 : 1);
+        return !signal.aborted && secondsSince(started) < runSecondsMax;
       },
+      hasBudget: () => this.budget.isBelow(isAccepted ? 0.5 : 1),
     };
     const comparison = await compareWithBase(found, versions, this.#history, file === undefined);
     // The team has accepted a known bug, so it is enough that the base shows it.

@@ -1,8 +1,8 @@
 /** The work that the variations of all comparisons of a suite may take. It counts events, and so no machine's speed. */
 import {
+  type BatchResult,
   type CampaignPlan,
   RUNS_UNBOUNDED,
-  type RunTotals,
   runCount,
 } from "../../../engine/harness/campaign/campaign.ts";
 
@@ -15,17 +15,30 @@ const EVENTS_PER_START = 100;
 
 export class ComparisonBudget {
   readonly #plannedRuns: number;
+  readonly #shards: number;
+  /** The events of each run that has ended, by its position in the shard. */
+  readonly #eventsOfRuns: number[] = [];
   readonly #made = { runs: 0, events: 0 };
   readonly #spent = { runs: 0, events: 0 };
 
   constructor(plan: CampaignPlan) {
     this.#plannedRuns = plan.runs === RUNS_UNBOUNDED ? 0 : runCount(plan);
+    this.#shards = plan.shard.of;
   }
 
-  /** Counts runs of the campaign, from which the events of all planned runs are estimated. */
-  earn({ runs, events }: Pick<RunTotals, "runs" | "events">): void {
-    this.#made.runs += runs;
-    this.#made.events += events + runs * EVENTS_PER_START;
+  /** Records runs of the campaign, which may end in any order. */
+  record(runs: BatchResult["hashes"]): void {
+    for (const { run, events } of runs) this.#eventsOfRuns[Math.floor(run / this.#shards)] = events;
+  }
+
+  /**
+   * Estimates the events of all planned runs from the runs up to this one, which must have ended. Later runs do not
+   * count, because it depends on the workers which of them have ended.
+   */
+  earnUpTo(run: number): void {
+    const made = this.#made;
+    const count = Math.min(Math.floor(run / this.#shards) + 1, this.#eventsOfRuns.length);
+    for (; made.runs < count; made.runs++) made.events += (this.#eventsOfRuns[made.runs] ?? 0) + EVENTS_PER_START;
   }
 
   /** Counts the run of a variation. */
