@@ -104,6 +104,18 @@ test("a remark names the hosts that a program looks up in vain", () => {
   expect(run(source, {}).remarks).toEqual([expect.stringMatching(/^lookups of node-2 fail/)]);
 });
 
+test.each([
+  [["node-2"], 3, { "host/reached": 0 }],
+  [["node-2", "n2"], 3, { "host/reached": 1 }],
+  [["node-2"], 1, undefined],
+  [["api.example.com"], 3, undefined],
+])("programs that connect to %j on %i hosts have the obligations %j", (peers, nodes, expected) => {
+  const source = `require("net").createServer().listen(80);
+    for (const host of ${JSON.stringify(peers)}) require("net").connect(80, host).on("error", () => {});`;
+  const faults = [{ kind: "kill", atMs: 1000, target: "n1", downMs: 100 }];
+  expect(run(source, { nodes }, { faults }).obligations).toEqual(expected);
+});
+
 test("a failed lookup is remembered after a restart", () => {
   const source = `if (!require("fs").existsSync("started")) require("dns").lookup("cache", () => {});
     require("fs").writeFileSync("started", "");

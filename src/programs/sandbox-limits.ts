@@ -1,13 +1,13 @@
 import type { MachineTypes, ProcessId } from "../../models/kernel/index.ts";
 import type { ConditionContext } from "../api/properties.ts";
 import { refuseUncopied } from "../api/uncopied.ts";
-import { countOf, joinCounts, type ObligationCounts } from "../engine/checkers/obligations.ts";
 import type { Monitor, MonitorContext, Property } from "../engine/checkers/property.ts";
 import { type Remark, remark } from "../engine/checkers/remarks.ts";
 import { sharedByRun } from "../engine/checkers/shared-monitor.ts";
 import { checkHooks, HAS_CHECKED_HOOKS } from "../engine/harness/run/monitor-hooks.ts";
 import type { ProcessView } from "../engine/simulator/system.ts";
 import { hasEndedByItself } from "./deployment/ending.ts";
+import { HostGaps } from "./host-gaps.ts";
 import { MessageFlood } from "./message-flood.ts";
 import { exitMessageOf } from "./program-output.ts";
 import { observationsOf } from "./sandbox/go/observations.ts";
@@ -16,11 +16,10 @@ import {
   firstUnsupportedCallOrStall,
   isProgramConfig,
   type ProgramTypes,
-  statusOf,
   type UnsupportedCallOrStall,
 } from "./sandbox/node/machine.ts";
 import { explainWithheld } from "./sandbox/node/modules/withheld.ts";
-import { explainPostgresGap, explainProbeFailure, probeMissesOf } from "./sandbox/postgres/gaps.ts";
+import { explainPostgresGap, explainProbeFailure } from "./sandbox/postgres/gaps.ts";
 import { LUA_GAP, LUA_INSTALLATION } from "./sandbox/redis/gaps.ts";
 
 type Blocker =
@@ -141,55 +140,26 @@ function stepsReturn<T extends MachineTypes>(
       };
       const flood = new MessageFlood();
       const programs = new Set(context.processes.flatMap(({ id, config }) => (isProgramConfig(config) ? id : [])));
-      const gaps = watchGaps(context, probed);
+      const gaps = new HostGaps<T>(programs.size, probed);
       return {
-        ...gaps,
+        onCrash: (process) => gaps.read(process),
         onBoot: check,
         onStep: check,
         onSend({ id }, to, message) {
           if (!programs.has(id) || !programs.has(to)) return;
           const sent = message as ProgramTypes["message"];
+          if (id !== to) gaps.noteMessage(sent);
           // A program's other messages to itself stand for its disk and its standard streams.
           if (id !== to || sent.kind === "data") flood.add(id, to, sent, context.now());
         },
         slowness: () => flood.explain(),
         atEnd,
+        obligations: () => gaps.obligationsAtEnd(context.processes),
         remarks: () => [
-          ...gaps.remarks(),
+          ...gaps.remarksAtEnd(context.processes),
           ...context.processes.flatMap((process) => [...remarksOn(process), ...remarksOnCost(process)]),
         ],
       };
-    },
-  };
-}
-
-const OBLIGATION_OF_MISS = { commit: "postgres/commits-probed", lock: "postgres/probe-unblocked" } as const;
-
-/**
- * Declares an unmet obligation for each probe that has missed a state, and for each port that other hosts could not
- * reach. Other runs cannot make up for that. A failed lookup gets only a remark, because its host may be optional.
- */
-function watchGaps<T extends MachineTypes>(
-  { processes }: MonitorContext<T>,
-  hosts: readonly ProcessId[],
-): Required<Pick<Monitor<T>, "onCrash" | "obligations" | "remarks">> {
-  const counts: ObligationCounts[] = [];
-  const names = new Set<string>();
-  const collect = ({ id, state }: ProcessView<T>) => {
-    const { hiddenPorts = [], unknownNames = [] } = statusOf(state as ProgramTypes["state"] | null);
-    for (const port of hiddenPorts) counts.push(countOf("port/reachable", `${id}:${port}`));
-    for (const name of unknownNames) names.add(name);
-    if (hosts.includes(id)) counts.push(...probeMissesOf(state).map((miss) => countOf(OBLIGATION_OF_MISS[miss], id)));
-  };
-  return {
-    onCrash: collect,
-    obligations() {
-      for (const process of processes) collect(process);
-      return joinCounts(counts);
-    },
-    remarks() {
-      for (const process of processes) collect(process);
-      return [...names].map((name) => remark("host/unknown", name));
     },
   };
 }

@@ -292,6 +292,14 @@ export const OBLIGATIONS = {
     unmet: "undecided",
     reason: (address) => `connections to ${address} were refused, because the program listens only on localhost`,
   },
+  "host/reached": {
+    text: "If a simulation has several hosts or services, and the lookup of a short name fails, some program contacts another one.",
+    remedy:
+      "Give the program the names n1, n2 and so on for its peers, and the keys of the option services for the rest.",
+    unmet: "undecided",
+    mayNeedMoreRuns: true,
+    reason: () => "lookups of names failed, and no program contacted another host",
+  },
   "message/received": {
     text: "If a simulation has several processes and a machine with the handler receive, some message arrives.",
     remedy: "Let the processes send messages, and give verify the bounds for that. If they need none, remove receive.",
