@@ -1,8 +1,9 @@
 /** `run --base`, `SEATRIAL_BASE` and `bisect`, in a project whose simulation is in a subfolder of its repository. */
+import type { ChildProcess } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
 import process from "node:process";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import { inProcess } from "../../../test/cli.ts";
+import { seatrial as inChildProcess, inProcess } from "../../../test/cli.ts";
 import { Repository } from "../../../test/repository.ts";
 import type { CampaignResult } from "../../engine/harness/results/result.ts";
 import { suitesIn } from "../../runner/loader/suites.ts";
@@ -162,6 +163,35 @@ test("with --bail, an old bug does not hide a new one with the same explanation,
   expect(preexisting).toMatchObject([{ run: 1, occurrences: 3 }]);
   expect(violations).toMatchObject([{ run: 9 }]);
   expect(JSON.parse(read(violations[0]!.scenarioFile!)).scenario.schedule.kind).toBe("script");
+});
+
+test.each([[[]], [["--bail"]]])("comparisons with %j do not depend on the number of workers", async (options) => {
+  // The runs with low numbers take longer, so that batches end out of order.
+  const slow = "(Array.from({ length: 200 * (1000 - n) }).length, n % 50 === 0)";
+  repository.commit(simulation(slow));
+  repository.write(simulation(`${slow} || n % 50 === 1`, { delayUs: 2000 }));
+  const resultWith = async (workers: string) => {
+    await run("--runs", "30", "--search", "timed-runs", "--no-corpus", "--workers", workers, ...options);
+    const { violations, preexisting = [], suites } = lastRun();
+    const found = [...violations, ...preexisting].map(({ run, comparison, occurrences }) => [
+      run,
+      comparison,
+      occurrences,
+    ]);
+    return { found, unknown: suites[0]!.unknown };
+  };
+  const alone = await resultWith("1");
+  expect(alone.found).not.toEqual([]);
+  expect(await resultWith("4")).toEqual(alone);
+});
+
+test("an interrupted comparison blames no old bug on the change", async () => {
+  commitBase(simulation(OLD_BUG));
+  const args = ["run", "simulation.mjs", "--seed", "1", "--runs", "2", "--workers", "1", "--base", "HEAD"];
+  const interrupt = (child: ChildProcess, text: string) =>
+    text.includes("comparing violations") && !child.killed && child.kill("SIGINT");
+  expect(await inChildProcess(args, interrupt, repository.at("app"))).toMatchObject({ status: 130 });
+  expect(lastRun()).toMatchObject({ verdict: "unknown", violations: [] });
 });
 
 test("a reworded violation is recognized by its code, even after a change of timing", async () => {

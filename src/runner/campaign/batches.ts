@@ -132,7 +132,7 @@ export async function runCampaign(
 
   async function runBatch(runs: readonly number[], turn: Turn): Promise<void> {
     const batchStarted = performance.now();
-    const batch = await makeScreened(runner, runs, options, giveUp.signal, turn);
+    const batch = await makeScreened(runner, runs, options, giveUp.signal, turn, () => runs[0]! > lastRun);
     if (batch === null) return;
     tally.add(batch);
     if (bail) batches.push(batch);
@@ -179,20 +179,29 @@ export async function runCampaign(
   return { tally: upToFirst, stoppedBy, lastRun };
 }
 
-/** Executes a batch. With `bail`, goes on after each violation that the campaign's `screen` removes. */
+/**
+ * Executes a batch. With `bail`, goes on after each violation that the campaign's `screen` removes.
+ *
+ * @param isDiscarded returns whether an earlier run has stopped the campaign
+ */
 async function makeScreened(
   runner: BatchRunner,
   runs: readonly number[],
   { screen, bail }: CampaignOptions,
   giveUp: AbortSignal,
   turn: Turn,
+  isDiscarded: () => boolean,
 ): Promise<BatchResult | null> {
   if (screen === undefined) return runner.make(runs, giveUp);
   const parts: BatchResult[] = [];
   for (let left = runs; left.length > 0;) {
     // A new violation needs none of the later attempts of its run. After any other, the batch is made again with them.
     let made = await runner.make(left, giveUp, bail);
-    if (bail && made?.violations.length && !(await screen.isNew(made, turn))) made = await runner.make(left, giveUp);
+    if (bail && made !== null && made.violations.length > 0) {
+      await turn;
+      if (isDiscarded()) return null;
+      if (!(await screen.isNew(made, turn))) made = await runner.make(left, giveUp);
+    }
     if (made === null) break;
     parts.push(await screen.screenBatch(made, turn));
     if (!bail || made.violations.length === 0 || parts.at(-1)!.violations.length > 0) break;

@@ -69,13 +69,14 @@ export class Triage implements Screen {
   }
 
   async isNew(batch: BatchResult, turn: Turn): Promise<boolean> {
-    const found = batch.violations[0]!;
     this.#comparer.budget.record(batch.hashes);
-    // The violation may have cut its own run short.
-    await this.#waitFor(turn, found.run - this.#plan.shard.of);
-    const comparison = this.#settled(found) ?? (await this.#compare(found));
-    this.#early.set(keyOf(found), comparison);
-    return counts(comparison);
+    for (const { findings, ...found } of inOrder(batch)) {
+      if (findings !== undefined && !this.#mustCompare(findings)) continue;
+      const comparison = await this.#compareInTurn(found, findings, turn);
+      this.#early.set(keyOf(found), comparison);
+      if (findings === undefined || counts(comparison)) return counts(comparison);
+    }
+    return false;
   }
 
   async screenBatch(batch: BatchResult, turn: Turn): Promise<BatchResult> {
@@ -90,9 +91,7 @@ export class Triage implements Screen {
         known.push({ ...found, findings });
         continue;
       }
-      await this.#waitFor(turn, found.run);
-      const comparison =
-        this.#early.get(keyOf(found)) ?? this.#settled(found) ?? (await this.#compare(found, { findings }));
+      const comparison = this.#early.get(keyOf(found)) ?? (await this.#compareInTurn(found, findings, turn));
       this.#early.delete(keyOf(found));
       const compared = { ...found, comparison: comparison.reason };
       if (comparison.kind === "undecided") {
@@ -163,6 +162,11 @@ export class Triage implements Screen {
 
   close(): Promise<void> {
     return this.#comparer.close();
+  }
+
+  async #compareInTurn(found: FoundViolation, findings: Subject["findings"], turn: Turn): Promise<Comparison> {
+    await this.#waitFor(turn, found.run);
+    return this.#settled(found) ?? this.#compare(found, { findings });
   }
 
   /** Waits for the comparisons of earlier runs, and gives the next one the budget of the runs up to `lastRun`. */

@@ -160,7 +160,7 @@ describe("a violation", () => {
           () => HOLDS,
           () => FAILS,
           TIMED,
-          { hasBudget: () => false },
+          { hasBudget: (isAmongFirst) => isAmongFirst },
           history,
         )
       ).kind;

@@ -40,6 +40,7 @@ const ANSWER_SECONDS_MIN = 300;
 const BUILD_SECONDS_MIN = 1800;
 
 const SAME_CODE = "The change touches nothing that the runs load.";
+const INTERRUPTED: Comparison = { kind: "undecided", reason: "The comparison with the base was interrupted." };
 
 /** The parts of a campaign that a comparison needs. */
 export interface ComparerContext {
@@ -97,12 +98,12 @@ export class BaseComparer {
   /** Compares a violation with the base. Wait for the result before the next call. */
   async compare(found: ComparedRun, options: CompareOptions = {}): Promise<Comparison> {
     const { signal } = this.#context;
-    const uncompared = (reason: string) => this.#withCaveat({ kind: "uncompared", reason });
     try {
       const comparison = signal.aborted ? null : await unlessAborted(this.#compare(found, options), signal);
-      return comparison ? this.#withCaveat(comparison) : uncompared("The comparison with the base was interrupted.");
+      return comparison ? this.#withCaveat(comparison) : INTERRUPTED;
     } catch (error) {
-      return uncompared(`The base cannot be compared: ${quote((error as Error).message)}.`);
+      const reason = `The base cannot be compared: ${quote((error as Error).message)}.`;
+      return this.#withCaveat({ kind: "uncompared", reason });
     }
   }
 
@@ -162,7 +163,7 @@ export class BaseComparer {
         progress.update(`comparing ${property} with the base, ${pluralize(made, "variation")}`);
         return !signal.aborted && secondsSince(started) < runSecondsMax;
       },
-      hasBudget: () => this.budget.isBelow(isAccepted ? 0.5 : 1),
+      hasBudget: (isAmongFirst) => (isAccepted ? this.budget.isBelow(0.5) : isAmongFirst || this.budget.isBelow(1)),
     };
     const comparison = await compareWithBase(found, versions, this.#history, file === undefined);
     // The team has accepted a known bug, so it is enough that the base shows it.
