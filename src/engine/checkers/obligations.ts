@@ -295,7 +295,7 @@ export const OBLIGATIONS = {
   "host/reached": {
     text: "If a simulation has several hosts or services, and the lookup of a short name fails, some program contacts another one.",
     remedy:
-      "Give the program the names n1, n2 and so on for its peers, and the keys of the option services for the rest.",
+      "Give the program the names n1, n2 and so on for its peers, and define other names in the option services. If the hosts never meet, set nodes to 1.",
     unmet: "undecided",
     mayNeedMoreRuns: true,
     reason: () => "lookups of names failed, and no program contacted another host",

@@ -91,7 +91,7 @@ export class Triage implements Screen {
         known.push({ ...found, findings });
         continue;
       }
-      const comparison = this.#early.get(keyOf(found)) ?? (await this.#compareInTurn(found, findings, turn));
+      const comparison = await this.#compareInTurn(found, findings, turn);
       this.#early.delete(keyOf(found));
       const compared = { ...found, comparison: comparison.reason };
       if (comparison.kind === "undecided") {
@@ -166,7 +166,7 @@ export class Triage implements Screen {
 
   async #compareInTurn(found: FoundViolation, findings: Subject["findings"], turn: Turn): Promise<Comparison> {
     await this.#waitFor(turn, found.run);
-    return this.#settled(found) ?? this.#compare(found, { findings });
+    return this.#early.get(keyOf(found)) ?? this.#settled(found) ?? this.#compare(found, { findings });
   }
 
   /** Waits for the comparisons of earlier runs, and gives the next one the budget of the runs up to `lastRun`. */
@@ -257,5 +257,5 @@ function inOrder({ violations, known }: BatchResult): readonly (FoundViolation &
 }
 
 function keyOf(found: FoundViolation): string {
-  return `${describeRun(found)} ${found.hash}`;
+  return `${describeRun(found)} ${found.hash} ${causeKeyOf(found.violation)}`;
 }

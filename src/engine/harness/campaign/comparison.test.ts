@@ -160,7 +160,7 @@ describe("a violation", () => {
           () => HOLDS,
           () => FAILS,
           TIMED,
-          { hasBudget: (isAmongFirst) => isAmongFirst },
+          { hasBudget: () => false },
           history,
         )
       ).kind;

@@ -44,12 +44,8 @@ export interface Versions {
   decisiveFunction(): Promise<Identity["function"]>;
   /** Called before each variation, with the number of finished ones. Returns false when the time is up. */
   goesOn(variations: number): boolean;
-  /**
-   * Whether the budget that all comparisons of the campaign share allows another variation.
-   *
-   * @param isAmongFirst whether it is one of the first variations of this kind of violation
-   */
-  hasBudget(isAmongFirst: boolean): boolean;
+  /** Whether the budget that all comparisons of the campaign share allows another variation. */
+  hasBudget(): boolean;
 }
 
 /** For each kind of violation, the sums of the comparisons that a campaign has made so far. */
@@ -167,8 +163,8 @@ async function compareVariations(
   const isSeenAtBase = () => count().both + count().baseOnly + earlier.both + earlier.baseOnly > 0;
   let made = 0;
   for (let number = 0; number < variationsMax(events); number++) {
-    const isAmongFirst = earlier.comparisons === 0 && number < FIRST_VARIATIONS;
-    if (!versions.hasBudget(isAmongFirst) || !versions.goesOn(made)) {
+    const isAffordable = (earlier.comparisons === 0 && number < FIRST_VARIATIONS) || versions.hasBudget();
+    if (!isAffordable || !versions.goesOn(made)) {
       if (!isSeenAtBase() && count().changeOnly > VARIATIONS_MIN) return { kind: "new", made };
       return { kind: "undecided", made, note: ` The comparison has used up its time. Give more --runs. ${ADVICE}` };
     }

@@ -163,7 +163,7 @@ export class BaseComparer {
         progress.update(`comparing ${property} with the base, ${pluralize(made, "variation")}`);
         return !signal.aborted && secondsSince(started) < runSecondsMax;
       },
-      hasBudget: (isAmongFirst) => (isAccepted ? this.budget.isBelow(0.5) : isAmongFirst || this.budget.isBelow(1)),
+      hasBudget: () => this.budget.isBelow(isAccepted ? 0.5 : 1),
     };
     const comparison = await compareWithBase(found, versions, this.#history, file === undefined);
     // The team has accepted a known bug, so it is enough that the base shows it.

@@ -22,6 +22,16 @@ test("the cost of comparisons follows the planned runs, above a minimum", () => 
   expect(affordableRuns(1000, runsOf([1, 3]), { index: 1, of: 2 })).toBe(200);
 });
 
+test("a run that was cut short counts in full once it has been repeated", () => {
+  const budget = new ComparisonBudget({ runs: 1000, shard: { index: 0, of: 1 } } as CampaignPlan);
+  budget.record(runsOf([0], 1));
+  budget.earnUpTo(0);
+  for (let spent = 0; spent < 399; spent++) budget.spend(EVENTS_PER_RUN);
+  expect(budget.isBelow(1)).toBe(false);
+  budget.record(runsOf([0]));
+  expect(budget.isBelow(1)).toBe(true);
+});
+
 test("later runs that have already ended do not change the budget", () => {
   expect(affordableRuns(1000, [...runsOf([4, 5], 10 * EVENTS_PER_RUN), ...runsOf([2, 3, 0, 1])])).toBe(400);
 });

@@ -26,9 +26,13 @@ export class ComparisonBudget {
     this.#shards = plan.shard.of;
   }
 
-  /** Records runs of the campaign, which may end in any order. */
+  /** Records runs of the campaign, which may end in any order. A run that was cut short may be recorded again. */
   record(runs: BatchResult["hashes"]): void {
-    for (const { run, events } of runs) this.#eventsOfRuns[Math.floor(run / this.#shards)] = events;
+    for (const { run, events } of runs) {
+      const position = Math.floor(run / this.#shards);
+      if (position < this.#made.runs) this.#made.events += events - (this.#eventsOfRuns[position] ?? 0);
+      this.#eventsOfRuns[position] = events;
+    }
   }
 
   /**
