@@ -351,11 +351,15 @@ test("the base's test follows a project into a new folder, although a script is 
 });
 
 test("an interrupt keeps the violation of the base's test, and claims nothing else", () => {
-  // The base's test runs in a child of the command. Its condition interrupts that command when it first fails.
+  // The base's test runs in a child of the command. Its condition interrupts that command once a violation has been
+  // compared with the base, and saved in a temporary folder.
+  repository.write({ "reports/temporary/.keep": "" });
+  vi.stubEnv("TMPDIR", repository.at("reports/temporary"));
   repository.commit({
-    "conditions.mjs": `import { existsSync, writeFileSync } from "node:fs";
+    "conditions.mjs": `import { existsSync, globSync, writeFileSync } from "node:fs";
       export function addsUp({ state }) {
         if (state.items === state.bought - state.sold) return true;
+        if (globSync("reports/temporary/seatrial-base-test-*/failures/*.json").length === 0) return false;
         if (!existsSync("reports/interrupted")) process.kill(process.ppid, "SIGTERM");
         writeFileSync("reports/interrupted", "");
         return false;
