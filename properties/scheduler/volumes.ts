@@ -11,6 +11,7 @@ import {
   NO_PROVISIONER,
   SELECTED_NODE_ANNOTATION,
 } from "../../models/machinery/well-known.ts";
+import { compareText } from "../../src/engine/simulator/collections.ts";
 import { matchesNode } from "../cluster/desired.ts";
 import { controllerOf, keyOf, quantityOf, selects } from "../cluster/objects.ts";
 import { claimKeys, namedClaims, type Storage } from "./naive/storage.ts";
@@ -42,7 +43,8 @@ export function volumeRefusal(storage: Storage, pod: Pod, node: Node): string | 
 
 /**
  * Returns the claims of a pod that wait for their first consumer, each with the smallest volume that is left for it on
- * the node. The smallest claims choose first. A claim that gets no volume must be provisioned.
+ * the node. The smallest claims choose first, and of equal volumes, the first by name. That choice can decide whether a
+ * later claim finds a volume. A claim that gets no volume must be provisioned.
  */
 export function volumesToBind(storage: Storage, pod: Pod, node: Node) {
   const waiting = claimKeys(pod)
@@ -62,7 +64,7 @@ export function volumesToBind(storage: Storage, pod: Pod, node: Node) {
 function volumeFor({ volumes }: Storage, claim: PersistentVolumeClaim, node: Node, taken: ReadonlySet<string>) {
   const fitting = volumes
     .filter((volume) => !taken.has(volume.metadata.name) && fits(volume, claim))
-    .toSorted((one, two) => capacityOf(one) - capacityOf(two));
+    .toSorted((one, two) => capacityOf(one) - capacityOf(two) || compareText(keyOf(one), keyOf(two)));
   const reserved = fitting.find(({ spec }) => spec.claimRef !== undefined);
   if (reserved !== undefined) return isUsable(reserved, node) ? reserved : undefined;
   return fitting.find((volume) => isUsable(volume, node));

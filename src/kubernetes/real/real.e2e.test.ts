@@ -67,6 +67,11 @@ test("a known finding explains each surplus deletion of a DaemonSet's pods", { t
   expect(violations).toBeGreaterThan(10);
 });
 
+test("the real scheduler chooses among equal volumes as the properties expect", { timeout: BUILD_MS }, async () => {
+  const file = "scenarios/scheduler/volumes-of-the-same-size.yaml";
+  expect(await Array.fromAsync(attributions("scheduler", "", 12, file))).toEqual([]);
+});
+
 test("a campaign has the same hash on one and on two workers", { timeout: BUILD_MS }, () => {
   const [one, two] = ["1", "2"].map((workers) => {
     const args = ["run", "--real", "--runs", "2", "--seed", "1", "--workers", workers, "--reports", reports];
