@@ -241,6 +241,9 @@ const FIXES: RealSource["fixes"] = {
       "if gb.splitsReplacement(oldObj, newObj, kind) { return }",
     ),
   ],
+  "pending-pod-and-its-claim-wait": [
+    and("statefulset/stateful_pod_control", "if pvc.DeletionTimestamp != nil", "!keepsDeletedClaim(pod)"),
+  ],
   "pod-gone-before-it-was-seen": [...countingHiddenPods(REPLICASET, "rsc"), ...countingHiddenPods(DAEMON, "dsc")],
   "replicaset-status-on-a-successor": [
     wrapping(
