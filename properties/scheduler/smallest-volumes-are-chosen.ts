@@ -28,7 +28,7 @@ export const smallestVolumesAreChosen: ClusterProperty = {
 
 /**
  * Describes how the volumes that a scheduler chose for a pod differ from the smallest suitable ones, or returns null.
- * Among volumes of one size, the real scheduler takes any.
+ * Among volumes of one size, Kubernetes allows any.
  */
 function whatIsWrong({ state, pod, known, decision }: Decided): string | null {
   const node = known.cluster.nodes.find(({ metadata }) => metadata.name === decision.node);

@@ -64,10 +64,10 @@ export function volumesToBind(storage: Storage, pod: Pod, node: Node) {
 function volumeFor({ volumes }: Storage, claim: PersistentVolumeClaim, node: Node, taken: ReadonlySet<string>) {
   const fitting = volumes
     .filter((volume) => !taken.has(volume.metadata.name) && fits(volume, claim))
-    .toSorted((one, two) => capacityOf(one) - capacityOf(two) || compareText(keyOf(one), keyOf(two)));
+    .toSorted((one, two) => compareText(keyOf(one), keyOf(two)));
   const reserved = fitting.find(({ spec }) => spec.claimRef !== undefined);
   if (reserved !== undefined) return isUsable(reserved, node) ? reserved : undefined;
-  return fitting.find((volume) => isUsable(volume, node));
+  return fitting.toSorted((one, two) => capacityOf(one) - capacityOf(two)).find((volume) => isUsable(volume, node));
 }
 
 /** Whether a volume suits a claim on a node as well as the best one. None does if that is reserved for the claim. */
