@@ -1,8 +1,9 @@
 import type { Micros } from "../../models/kernel/index.ts";
-import type { CronJob, KubeObject, Pod, ReplicaSet } from "../../models/machinery/kinds/index.ts";
+import type { CronJob, KubeObject, Pod } from "../../models/machinery/kinds/index.ts";
 import { rootOf } from "../cluster/desired.ts";
 import type { ClusterLedger, Stored } from "../cluster/ledger.ts";
 import { controllerOf, isActive, keyOf, uidOf } from "../cluster/objects.ts";
+import { nodeOfTemplate } from "../scheduler/feasible.ts";
 import { isMarkedAsVictim } from "../scheduler/victims.ts";
 import type { Reason } from "./reasons.ts";
 
@@ -71,8 +72,7 @@ export class Preemptions {
       .objects<Pod>("pods")
       .filter((pod) => isWaiting(pod) && (pod.spec.priority ?? 0) > (victim.spec.priority ?? 0));
     const root = this.#rootOf(victim);
-    const owner = this.#ledger.byUid(controllerOf(victim)?.uid ?? "")?.object as Partial<ReplicaSet> | undefined;
-    if (owner?.spec?.template?.spec.nodeName) {
+    if (nodeOfTemplate(this.#ledger, victim)) {
       const waiting = preemptors.map(uidOf);
       const stillWaiting = waiting.filter((uid) => this.#futile.get(root)?.waiting.includes(uid));
       this.#futile.set(root, { atUs, waiting, stillWaiting });

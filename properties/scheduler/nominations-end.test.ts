@@ -58,6 +58,17 @@ test("not pending if a replaced victim can take the pod's claim, or its place in
   expect(pending(bare, spread("DoNotSchedule"))).toContain("is nominated");
 });
 
+test.each([
+  ["n1", true],
+  ["n2", false],
+])("a victim whose template names the node %s keeps returning: %s", (nodeName, isExempt) => {
+  const set = objectOf("DaemonSet", "agent", { spec: { template: { spec: { nodeName } } } });
+  const victim = withMeta(pendingPod("b", { node: "n1" }), ownedBy(set));
+  const run = afterPreemption().put(set).put(victim).put(nominated({}));
+  expect(run.pending === null).toBe(isExempt);
+  expect(run.after(61).pending).toContain("is nominated");
+});
+
 test("not pending if a victim terminates on a node without a kubelet", () => {
   const runOn = (node: string) =>
     new ClusterHarness(nominationsEnd)
