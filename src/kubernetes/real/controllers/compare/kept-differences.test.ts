@@ -66,3 +66,26 @@ test("the hash of a new ReplicaSet explains a sync only if the name is taken", (
   expect(refused(statusResponse(failure("AlreadyExists", 409, "taken")))).toMatch("another hash");
   expect(refused(null)).toBeUndefined();
 });
+
+test("two failed pods of one index explain a difference only if neither is clearly the last one", () => {
+  const spec = {
+    completionMode: "Indexed",
+    completions: 2,
+    backoffLimitPerIndex: 3,
+    selector: { matchLabels: { app: "db" } },
+  };
+  const job = { ...objectOf("Job", "db", { uid: "job" }), spec };
+  const failed = (name: string, index: number, failures: number) => {
+    const annotations = {
+      "batch.kubernetes.io/job-completion-index": `${index}`,
+      "batch.kubernetes.io/job-index-failure-count": `${failures}`,
+    };
+    const creationTimestamp = "2026-01-01T00:00:00Z";
+    return { ...withMeta(POD, { name, annotations, creationTimestamp }), spec: {}, status: { phase: "Failed" } };
+  };
+  const nameWith = (other: Loose) =>
+    nameOf(job, { before: caches(failed("a", 0, 0), other), config: { maxUncountedPods: 500 } });
+  expect(nameWith(failed("b", 0, 0))).toMatch("two failed pods of one index");
+  expect(nameWith(failed("b", 0, 1))).toBeUndefined();
+  expect(nameWith(failed("b", 1, 0))).toBeUndefined();
+});

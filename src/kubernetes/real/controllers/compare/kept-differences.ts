@@ -2,13 +2,16 @@
  * The differences between the models and the real controllers that we keep on purpose, and that change the writes of a
  * sync. models/controllers/README.md gives their reasons.
  */
+import { awaitingSuccessors, limitsEachIndex } from "../../../../../models/controllers/job/index-limits.ts";
+import { TRACKING } from "../../../../../models/controllers/job/pods.ts";
 import type { JobConfig } from "../../../../../models/controllers/job/types.ts";
 import { claimOf } from "../../../../../models/controllers/shared/claim.ts";
 import { isMember, ordinalOf } from "../../../../../models/controllers/statefulset/identity.ts";
 import type { ApiRequest, ApiResponse, ResourceName } from "../../../../../models/machinery/api.ts";
 import type { View } from "../../../../../models/machinery/client/view.ts";
 import type { Job, KubeObject, Pod, StatefulSet } from "../../../../../models/machinery/kinds/index.ts";
-import { keyOf } from "../../../../../models/machinery/meta.ts";
+import { keyOf, withMeta } from "../../../../../models/machinery/meta.ts";
+import { isPodActive } from "../../../../../models/machinery/pods.ts";
 import { selectorOf } from "../../../../../models/machinery/selectors.ts";
 import { isAlreadyExists, isConflict, isSuccess } from "../../../../../models/machinery/status.ts";
 import { kindOf, nameIn } from "./writes.ts";
@@ -83,6 +86,12 @@ const KEPT_DIFFERENCES: readonly KeptDifference[] = [
     explains: ({ calls, config }) =>
       calls.some(({ request }) => uncountedIn(request) >= (config as JobConfig).maxUncountedPods),
   },
+  {
+    controller: "job",
+    name: "a Job chooses by name between two failed pods of one index",
+    isLasting: true,
+    explains: ({ owner, before }) => lacksLastFailure(owner as Job, before),
+  },
 ];
 
 /** Returns the kept difference that explains a sync, if there is one. */
@@ -111,9 +120,24 @@ function sharesOrdinal(set: StatefulSet, caches: Caches): boolean {
   const members = caches<Pod>("pods")
     .list(set.metadata.namespace)
     .filter((pod) => isMember(set, pod));
-  const { owned, left } = claimOf(set, selectorOf(set.spec.selector), members);
-  const pods = [...owned, ...left.flatMap(({ kind, object }) => (kind === "adopt" ? [object] : []))];
+  const pods = claimedAmong(set, members).flat();
   return new Set(pods.map(({ metadata }) => ordinalOf(metadata.name))).size < pods.length;
+}
+
+/** Whether it depends on the order of two failed pods of one index which of them counts as the last one. */
+function lacksLastFailure(job: Job, caches: Caches): boolean {
+  if (!limitsEachIndex(job)) return false;
+  const [owned, adopted] = claimedAmong(job, caches<Pod>("pods").list(job.metadata.namespace));
+  const pods = [...owned, ...adopted.map((pod) => withMeta(pod, { finalizers: [TRACKING] }))];
+  const active = pods.filter(isPodActive);
+  const lastOf = (one: Pod, other: Pod) => awaitingSuccessors(job, [...active, one, other], [], []);
+  return pods.some((one) => pods.some((other) => lastOf(one, other).some((pod) => !lastOf(other, one).includes(pod))));
+}
+
+/** Returns the pods that a workload owns, and those that it adopts. */
+function claimedAmong(owner: StatefulSet | Job, pods: readonly Pod[]): readonly [readonly Pod[], readonly Pod[]] {
+  const { owned, left } = claimOf(owner, selectorOf(owner.spec.selector), pods);
+  return [owned, left.flatMap(({ kind, object }) => (kind === "adopt" ? [object] : []))];
 }
 
 /** Returns the number of finished pods that a write of a Job's status has recorded, but not counted yet. */

@@ -23,7 +23,12 @@ const remove = (name: string) => deleteRequest("pods", "default", name);
 const OK = { kind: "object", object: pod("any") };
 const REFUSED = { kind: "status", status: { status: "Failure", reason: "Forbidden", code: 403 } };
 
-const JOB: Loose = { apiVersion: "batch/v1", kind: "Job", metadata: { name: "web", namespace: "default", uid: "web" } };
+const JOB: Loose = {
+  apiVersion: "batch/v1",
+  kind: "Job",
+  metadata: { name: "web", namespace: "default", uid: "web" },
+  spec: {},
+};
 
 /** Returns the shadow of a model of the Job controller, whose caches have only the Job `default/web`. */
 function shadowOf(model: Loose, config = {}): Shadow {
