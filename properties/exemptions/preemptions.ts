@@ -3,7 +3,7 @@ import type { CronJob, KubeObject, Pod } from "../../models/machinery/kinds/inde
 import { rootOf } from "../cluster/desired.ts";
 import type { ClusterLedger, Stored } from "../cluster/ledger.ts";
 import { controllerOf, isActive, keyOf, uidOf } from "../cluster/objects.ts";
-import { nodeOfTemplate } from "../scheduler/feasible.ts";
+import { nodeOfTemplate } from "../scheduler/repeated-preemptions.ts";
 import { isMarkedAsVictim } from "../scheduler/victims.ts";
 import type { Reason } from "./reasons.ts";
 

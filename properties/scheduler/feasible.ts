@@ -1,12 +1,5 @@
 /** Decides on which nodes a pod fits, using the properties' own naive implementation of the scheduler's filters. */
-import type {
-  Namespace,
-  Node,
-  PersistentVolumeClaim,
-  Pod,
-  ReplicaSet,
-  StorageClass,
-} from "../../models/machinery/kinds/index.ts";
+import type { Namespace, Node, PersistentVolumeClaim, Pod, StorageClass } from "../../models/machinery/kinds/index.ts";
 import { HOSTNAME_LABEL } from "../../models/machinery/well-known.ts";
 import type { Exemption } from "../../src/engine/checkers/property.ts";
 import type { ClusterLedger } from "../cluster/ledger.ts";
@@ -150,7 +143,7 @@ export function contestedPods(ledger: ClusterLedger): readonly Pod[] {
   return pods.filter((pod) => {
     if ((pod.status?.nominatedNodeName ?? "") === "" || !waitsForNode(pod)) return false;
     if (wideTerms(pod).length > 0) return true;
-    if (pods.some((other) => priorityOf(other) < priorityOf(pod) && mayReturn(ledger, pod, other))) return true;
+    if (pods.some((other) => priorityOf(other) < priorityOf(pod) && mayReturn(pod, other))) return true;
     return pods.some((other) =>
       wideTerms(other).some(({ labelSelector }) => selects(labelSelector, pod.metadata.labels)),
     );
@@ -158,22 +151,15 @@ export function contestedPods(ledger: ClusterLedger): readonly Pod[] {
 }
 
 /**
- * Whether a replacement of the victim would block the preemptor again, despite its nomination. The filters do not
- * consider a nominated pod's spread constraints, and a pod whose template names a node meets no filter at all.
+ * Whether a replacement of the victim would block the preemptor again, and still pass the filters. The filters do not
+ * consider a nominated pod's spread constraints.
  */
-function mayReturn(ledger: ClusterLedger, preemptor: Pod, victim: Pod): boolean {
-  if (nodeOfTemplate(ledger, victim) === preemptor.status?.nominatedNodeName) return true;
+function mayReturn(preemptor: Pod, victim: Pod): boolean {
   const { labels, namespace } = victim.metadata;
   if (controllerOf(victim) === undefined || namespace !== preemptor.metadata.namespace) return false;
   return (preemptor.spec.topologySpreadConstraints ?? []).some(
     ({ whenUnsatisfiable, labelSelector }) => whenUnsatisfiable === "DoNotSchedule" && selects(labelSelector, labels),
   );
-}
-
-/** Returns the node that the template of a pod's controller names, on which its replacement runs without a scheduler. */
-export function nodeOfTemplate(ledger: ClusterLedger, pod: Pod): string | undefined {
-  const owner = ledger.byUid(controllerOf(pod)?.uid ?? "")?.object as Partial<ReplicaSet> | undefined;
-  return owner?.spec?.template?.spec.nodeName;
 }
 
 /**

@@ -65,7 +65,8 @@ test.each([
   const set = objectOf("DaemonSet", "agent", { spec: { template: { spec: { nodeName } } } });
   const victim = withMeta(pendingPod("b", { node: "n1" }), ownedBy(set));
   const run = afterPreemption().put(set).put(victim).put(nominated({}));
-  expect(run.pending === null).toBe(isExempt);
+  expect(run.pending, "another pod was the victim").toContain("is nominated");
+  expect(run.remove(victim).pending === null).toBe(isExempt);
   expect(run.after(61).pending).toContain("is nominated");
 });
 

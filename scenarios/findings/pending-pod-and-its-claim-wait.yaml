@@ -6,7 +6,7 @@ evidence: reproduced
 reproducedOn: simulator
 severity: stuck
 consequence: Every sync fails, and the claim stays, until the pod starts or a user deletes it.
-preconditions: A pod has a node but cannot start, as with a wrong image, and a user deletes its claim. No fault is needed.
+preconditions: The set has the policy Parallel. A pod has a node but cannot start, as with a wrong image, and a user deletes its claim. No fault is needed.
 suites: [control-plane, scheduler, network]
 properties:
   - workloads/statefulsets-converge

@@ -69,7 +69,7 @@ test("a known finding explains each surplus deletion of a DaemonSet's pods", { t
 
 test("the real scheduler chooses among equal volumes as the properties expect", { timeout: BUILD_MS }, async () => {
   const file = "scenarios/scheduler/volumes-of-the-same-size.yaml";
-  expect(await Array.fromAsync(attributions("scheduler", "", 12, file))).toEqual([]);
+  expect(await attributions("scheduler", "", 12, file).next()).toEqual({ done: true });
 });
 
 test("a campaign has the same hash on one and on two workers", { timeout: BUILD_MS }, () => {

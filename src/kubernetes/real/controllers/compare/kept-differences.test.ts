@@ -83,9 +83,17 @@ test("two failed pods of one index explain a difference only if neither is clear
     const creationTimestamp = "2026-01-01T00:00:00Z";
     return { ...withMeta(POD, { name, annotations, creationTimestamp }), spec: {}, status: { phase: "Failed" } };
   };
-  const nameWith = (other: Loose) =>
-    nameOf(job, { before: caches(failed("a", 0, 0), other), config: { maxUncountedPods: 500 } });
-  expect(nameWith(failed("b", 0, 0))).toMatch("two failed pods of one index");
-  expect(nameWith(failed("b", 0, 1))).toBeUndefined();
+  const owned = (pod: Loose) =>
+    withMeta(pod, {
+      finalizers: ["batch.kubernetes.io/job-tracking"],
+      ownerReferences: [{ apiVersion: "batch/v1", kind: "Job", name: "db", uid: "job", controller: true }],
+    });
+  const nameWith = (...others: Loose[]) =>
+    nameOf(job, { before: caches(owned(failed("a", 0, 0)), ...others), config: { maxUncountedPods: 500 } });
+  const twin = failed("b", 0, 0);
+  expect([nameWith(twin), nameWith(owned(twin))]).toEqual(Array(2).fill(expect.stringMatching("pods of one index")));
   expect(nameWith(failed("b", 1, 0))).toBeUndefined();
+  expect(nameWith(twin, failed("c", 0, 1)), "a clear last one").toBeUndefined();
+  expect(nameWith(twin, { ...failed("c", 0, 0), status: {} }), "a replacement").toBeUndefined();
+  expect(nameWith(failed("b", 0, 3), failed("c", 0, 3)), "a failed index").toBeUndefined();
 });

@@ -2,7 +2,12 @@
  * The differences between the models and the real controllers that we keep on purpose, and that change the writes of a
  * sync. models/controllers/README.md gives their reasons.
  */
-import { awaitingSuccessors, limitsEachIndex } from "../../../../../models/controllers/job/index-limits.ts";
+import {
+  awaitingSuccessors,
+  failedIndexes,
+  limitsEachIndex,
+} from "../../../../../models/controllers/job/index-limits.ts";
+import { parseIndexes } from "../../../../../models/controllers/job/indexes.ts";
 import { TRACKING } from "../../../../../models/controllers/job/pods.ts";
 import type { JobConfig } from "../../../../../models/controllers/job/types.ts";
 import { claimOf } from "../../../../../models/controllers/shared/claim.ts";
@@ -11,7 +16,6 @@ import type { ApiRequest, ApiResponse, ResourceName } from "../../../../../model
 import type { View } from "../../../../../models/machinery/client/view.ts";
 import type { Job, KubeObject, Pod, StatefulSet } from "../../../../../models/machinery/kinds/index.ts";
 import { keyOf, withMeta } from "../../../../../models/machinery/meta.ts";
-import { isPodActive } from "../../../../../models/machinery/pods.ts";
 import { selectorOf } from "../../../../../models/machinery/selectors.ts";
 import { isAlreadyExists, isConflict, isSuccess } from "../../../../../models/machinery/status.ts";
 import { kindOf, nameIn } from "./writes.ts";
@@ -124,14 +128,20 @@ function sharesOrdinal(set: StatefulSet, caches: Caches): boolean {
   return new Set(pods.map(({ metadata }) => ordinalOf(metadata.name))).size < pods.length;
 }
 
-/** Whether it depends on the order of two failed pods of one index which of them counts as the last one. */
+/** Whether it depends on the order of the failed pods of an index which of them counts as the last one. */
 function lacksLastFailure(job: Job, caches: Caches): boolean {
   if (!limitsEachIndex(job)) return false;
   const [owned, adopted] = claimedAmong(job, caches<Pod>("pods").list(job.metadata.namespace));
   const pods = [...owned, ...adopted.map((pod) => withMeta(pod, { finalizers: [TRACKING] }))];
-  const active = pods.filter(isPodActive);
-  const lastOf = (one: Pod, other: Pod) => awaitingSuccessors(job, [...active, one, other], [], []);
-  return pods.some((one) => pods.some((other) => lastOf(one, other).some((pod) => !lastOf(other, one).includes(pod))));
+  const succeeded = parseIndexes(job.status?.completedIndexes, job.spec.completions ?? 0);
+  const lastAmong = (order: readonly Pod[]) => awaitingSuccessors(job, order, succeeded, failedIndexes(job, pods));
+  const byName = lastAmong(pods);
+  // A tie goes to the later pod. If one has more failures and the other has ended later, the earlier pod stays.
+  const orders = pods.flatMap((pod, at) => [
+    [pod, ...pods.toSpliced(at, 1)],
+    [...pods.toSpliced(at, 1), pod],
+  ]);
+  return orders.some((order) => lastAmong(order).some((pod) => !byName.includes(pod)));
 }
 
 /** Returns the pods that a workload owns, and those that it adopts. */
