@@ -34,3 +34,5 @@ phases: { chaosMs: 15000, settleMs: 60000 }
 
 expect:
   verdict: holds
+  excused: true
+  reached: [scheduler/sometimes/preempted]

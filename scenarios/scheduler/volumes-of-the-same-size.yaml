@@ -76,3 +76,4 @@ phases: { chaosMs: 15000, settleMs: 60000 }
 
 expect:
   verdict: holds
+  reached: [scheduler/sometimes/refused-for-volume, scheduler/sometimes/volumes-bound-late]
