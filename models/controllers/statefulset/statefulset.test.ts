@@ -310,6 +310,17 @@ describe("revisions", () => {
     expect(revisionsOf(harness)).toHaveLength(1);
     expect(revisionsOf(harness)[0]!.metadata.ownerReferences).toMatchObject([{ name: "db" }]);
   });
+
+  test("are read after the pods have been claimed", () => {
+    const harness = createHarness({ replicas: 1, revisionHistoryLimit: 0 });
+    settle(harness);
+    const old = { ...withMeta(revisionsOf(harness)[0]!, { name: "db-old", uid: "old" }), revision: 0, data: {} };
+    const foreign = withMeta(pod(harness, "db-0"), { name: "db-5", uid: "foreign", labels: {} });
+    harness.show(old, foreign);
+    expect(harness.sync(KEY)).toMatchObject({ verb: "patch", name: "db-5" });
+    harness.hide(old);
+    expect(harness.answer(objectResponse(foreign))).toEqual({ kind: "done" });
+  });
 });
 
 describe("claims", () => {

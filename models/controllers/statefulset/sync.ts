@@ -66,7 +66,7 @@ export function answered(
       const claim = claimAnswered(task.set, task.claim, response);
       wroteClaimed(turn, task.set, response);
       if (claim.owned.length > task.claim.owned.length) turn.note(note.adopted);
-      return claimPods(turn, task.set, task.revisions, claim);
+      return claimPods(turn, task.set, task.adopted, claim);
     }
     case "revision":
       return revisionAnswered(turn, task, response);
@@ -87,28 +87,37 @@ function claimRevisions(turn: StatefulSetTurn, set: StatefulSet, claim: Claim<Co
   const request = claimRequest(set, claim);
   if (request !== null) return { kind: "call", request, task: { kind: "claimRevisions", set, claim } };
   if (claim.error !== "") return retry(claim.error);
-  const selector = selectorOf(set.spec.selector);
-  const own = turn
-    .view<ControllerRevision>("controllerrevisions")
-    .byIndex("byController", set.metadata.uid ?? "")
-    .filter(({ metadata }) => matchesLabels(selector, metadata.labels));
-  // The cache may show an adoption already.
-  const adopted = claim.owned.filter(({ metadata }) => !own.some((one) => one.metadata.uid === metadata.uid));
-  const revisions = sortRevisions([...own, ...adopted]);
   const pods = ownOrOrphans<Pod>(turn, "pods", set).filter((pod) => isMember(set, pod));
-  return claimPods(turn, set, revisions, claimOf(set, selector, pods));
+  return claimPods(turn, set, claim.owned, claimOf(set, selectorOf(set.spec.selector), pods));
 }
 
+/** @param adopted the revisions that this sync has adopted */
 function claimPods(
   turn: StatefulSetTurn,
   set: StatefulSet,
-  revisions: readonly ControllerRevision[],
+  adopted: readonly ControllerRevision[],
   claim: Claim<Pod>,
 ): StatefulSetOutcome {
   const request = claimRequest(set, claim);
-  if (request !== null) return { kind: "call", request, task: { kind: "claimPods", set, revisions, claim } };
+  if (request !== null) return { kind: "call", request, task: { kind: "claimPods", set, adopted, claim } };
   if (claim.error !== "") return retry(claim.error);
-  return findRevision(turn, set, claim.owned, revisions, set.status?.collisionCount ?? 0);
+  return findRevision(turn, set, claim.owned, revisionsOf(turn, set, adopted), set.status?.collisionCount ?? 0);
+}
+
+/** Reads the revisions from the cache, which may have changed while the pods were claimed (UpdateStatefulSet). */
+function revisionsOf(
+  turn: StatefulSetTurn,
+  set: StatefulSet,
+  adopted: readonly ControllerRevision[],
+): readonly ControllerRevision[] {
+  const selector = selectorOf(set.spec.selector);
+  const revisions = ownOrOrphans<ControllerRevision>(turn, "controllerrevisions", set)
+    .filter(({ metadata }) => matchesLabels(selector, metadata.labels))
+    // The cache may not show an adoption yet.
+    .flatMap((one) =>
+      controllerOf(one) !== null ? one : adopted.filter(({ metadata }) => metadata.uid === one.metadata.uid),
+    );
+  return sortRevisions(revisions);
 }
 
 // ---- Revisions

@@ -54,7 +54,7 @@ export type StatefulSetTask =
   | {
       readonly kind: "claimPods";
       readonly set: StatefulSet;
-      readonly revisions: readonly ControllerRevision[];
+      readonly adopted: readonly ControllerRevision[];
       readonly claim: Claim<Pod>;
     }
   | {
