@@ -91,7 +91,11 @@ function checkRegression(row: Row): void {
 }
 
 function checkNew(row: Row): void {
-  const campaign = row.campaign("--base", row.project.correct);
+  const base = ["--base", row.project.correct];
+  let campaign = row.campaign(...base);
+  // The smallest campaign may afford too few variations of a rare violation, and then asks for more runs.
+  if (campaign.status === 3 && campaign.stdout.replace(/\s+/g, " ").includes("Give more --runs"))
+    campaign = row.campaign(...base, "--runs", `${row.bug.runs}`);
   expect(row.violationOf(campaign).comparison).toMatch(/holds at the base|not at the base/);
   expect(campaign.result.preexisting).toEqual([]);
 }
