@@ -265,6 +265,11 @@ export interface Decision {
   /** The node that preemption has nominated for the pod, or an empty string. */
   readonly nominated: string;
   readonly victims: readonly PodInfo[];
+  /**
+   * Whether the pod was deleted, replaced or relabeled during the attempt, and preemption has seen that change, which
+   * the filters have not. Only the real scheduler reads the pod twice (preemption.go, Preempt).
+   */
+  readonly isPreemptorChanged?: boolean;
 }
 
 /** A pod that is being bound to its node (bindingCycle). */

@@ -12,7 +12,7 @@ export const preemptsWhenAllowed: ClusterProperty = {
   monitor(context) {
     const decisions = decisionsOf(context);
     decisions.listen((decided) => {
-      if (decided.decision.node !== "" || decided.isError) return;
+      if (decided.decision.node !== "" || decided.isError || decided.decision.isPreemptorChanged) return;
       const wrong = whatIsWrong(decided);
       if (wrong !== null) context.violate(`${decided.name} ${wrong}`, evidenceOf(decided));
     });

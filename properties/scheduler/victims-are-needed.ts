@@ -18,7 +18,7 @@ export const victimsAreNeeded: ClusterProperty = {
   monitor(context) {
     const decisions = decisionsOf(context);
     decisions.listen((decided) => {
-      if (decided.decision.nominated === "") return;
+      if (decided.decision.nominated === "" || decided.decision.isPreemptorChanged) return;
       const wrong = whatIsWrong(decided);
       if (wrong !== null) context.violate(wrong, evidenceOf(decided));
     });

@@ -17,14 +17,19 @@ const second = podOf("second");
 const running = podOf("running", "n1");
 const node = { apiVersion: "v1", kind: "Node", metadata: { name: "n1" } };
 
+const CLOCK = { now: 0, wall: 0, hostBoots: 1 };
+
+function withPods(state: Loose, pods: readonly Loose[]): Loose {
+  const objects = orderedMapFrom(pods.map((pod) => [`default/${pod.metadata.name}`, pod]));
+  const informers = state.api.informers.map((one: Loose) => (one.spec.resource === "pods" ? { ...one, objects } : one));
+  return { ...state, api: { ...state.api, informers } };
+}
+
 /** Returns a turn whose informers show one node, a pod on it, and two pods that wait. */
 function turnAfter(...reports: SchedulerReport[]): SchedulerTurn {
-  const clock = { now: 0, wall: 0, hostBoots: 1 };
   const config: Loose = { ...SCHEDULER_DEFAULTS, id: "scheduler-1", api: { id: "scheduler-1", servers: ["api-1"] } };
-  const { state } = scheduler.boot(null, config, clock);
-  const objects = orderedMapFrom([first, running, second].map((pod) => [`default/${pod.metadata.name}`, pod]));
-  const informers = state.api.informers.map((one) => (one.spec.resource === "pods" ? { ...one, objects } : one));
-  const turn = new SchedulerTurn(clock, { ...state, api: { ...state.api, informers } as Loose });
+  const { state } = scheduler.boot(null, config, CLOCK);
+  const turn = new SchedulerTurn(CLOCK, withPods(state, [first, running, second]));
   cacheObject(turn, { type: "added", resource: "nodes", old: null, object: node });
   cacheObject(turn, { type: "added", resource: "pods", old: null, object: running });
   for (const report of reports) follow(turn, report);
@@ -69,4 +74,16 @@ test("a reserved volume counts until its binding fails, unless it has been writt
   followAnswer(turn, { kind: "object", object: volume } as Loose);
   follow(turn, { kind: "unreserved", uid: "first" });
   expect(keys()).toEqual(["PersistentVolume disk", "disk"]);
+});
+
+test.for([
+  ["stays as it was", first, false],
+  ["is relabeled", { ...first, metadata: { ...first.metadata, labels: { app: "b" } } }, true],
+  ["is replaced", { ...first, metadata: { ...first.metadata, uid: "other" } }, true],
+  ["is deleted", null, true],
+] as const)("a rejection is a decision if its pod %s during the attempt", ([, latest, isPreemptorChanged]) => {
+  const { state } = turnAfter(attempt(first));
+  const turn = new SchedulerTurn(CLOCK, withPods(state, latest === null ? [] : [latest]));
+  follow(turn, { kind: "rejected", message: "full", plugins: ["NodeResourcesFit"], nominated: "", victims: [] });
+  expect(turn.state.lastDecision).toMatchObject({ pod: { pod: first }, isPreemptorChanged });
 });

@@ -2,6 +2,7 @@
  * Keeps the state by which properties judge the real scheduler. The nodes and their pods follow from the informers and
  * from the pods that it has assumed, and not from its own cache. So a mistake in that cache shows as a wrong decision.
  */
+import { isDeepStrictEqual } from "node:util";
 import { emptyOrderedMap, mapDelete, mapEntries, mapGet, mapSet } from "../../../../models/kernel/index.ts";
 import type { ApiRequest, ApiResponse } from "../../../../models/machinery/api.ts";
 import type { InformerEvent } from "../../../../models/machinery/client/types.ts";
@@ -168,16 +169,12 @@ function decide({ state }: SchedulerTurn, result: Partial<Decision>): void {
   };
 }
 
-/** Preemption reads the pod from the informer again (preemption.go, Preempt), and gives up if it is gone. */
+/** Preemption reads the pod from the informer again (preemption.go, Preempt). */
 function reject(turn: SchedulerTurn, report: Extract<SchedulerReport, { kind: "rejected" }>): void {
   const { state } = turn;
   const { pod, queued } = state.attempt!;
   const { message, plugins, nominated, victims } = report;
   const latest = turn.pod(queued.key, queued.uid);
-  if (latest === null && nominated === "") {
-    state.attempt = null;
-    return;
-  }
   const onNode = nodesOf(state.snapshot.nodes).find(({ name }) => name === nominated)?.pods ?? [];
   decide(turn, {
     ...(latest?.status && { pod: { ...pod, pod: { ...pod.pod, status: latest.status } } }),
@@ -185,6 +182,7 @@ function reject(turn: SchedulerTurn, report: Extract<SchedulerReport, { kind: "r
     unschedulablePlugins: plugins,
     nominated,
     victims: onNode.filter((other) => victims.includes(uidOf(other.pod))),
+    isPreemptorChanged: latest === null || !isDeepStrictEqual(latest.metadata.labels, pod.pod.metadata.labels),
   });
 }
 
