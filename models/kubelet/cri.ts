@@ -1,4 +1,4 @@
-import { copyWith, emptyOrderedMap, mapDelete, mapEach, mapHas, mapSet, type RequestId } from "../kernel/index.ts";
+import { emptyOrderedMap, mapDelete, mapEach, mapHas, mapSet, type RequestId } from "../kernel/index.ts";
 import { allContainers } from "../machinery/restarts.ts";
 import type { CriResult, CriServerMessage, PodSnapshot } from "../runtime/types.ts";
 import { containerHash, imageOfHash } from "./actions.ts";
@@ -299,21 +299,18 @@ function continueStart(turn: KubeletTurn, worker: PodWorker, call: CriCall, resu
 }
 
 /**
- * Handles the end of a postStart hook. If the hook has failed, the container is stopped (kuberuntime_container.go,
- * startContainer).
+ * Handles the end of a postStart hook. If the hook has failed, the container is stopped, and the sync goes on with the
+ * other containers (kuberuntime_container.go, startContainer).
  */
 function postStartOver(turn: KubeletTurn, worker: PodWorker, containerId: string, failure: string | null): PodWorker {
   const container = turn.snapshot(worker.uid).containers.find(({ id }) => id === containerId);
   if (container === undefined) return worker;
-  // A container that has exited during its hook restarts only in the next sync, which begins with a report.
-  const isMidway = worker.isMidway && container.state === "running";
-  if (failure === null) return withoutWait(workerWith(worker, { isMidway }), container.container);
+  if (failure === null && container.state === "running") return withoutWait(worker, container.container);
+  const failed = workerWith(worker, { failedStarts: [...worker.failedStarts, container.container] });
+  if (failure === null) return withoutWait(failed, container.container);
   turn.note(note.postStartFailed);
   const message = postStartMessage(worker, container, failure);
-  // The sync has failed. The next one begins with a report, which shows the reason.
-  const waiting = copyWith(waits(worker, container.container, "PostStartHookError", message, turn.now), {
-    isMidway: false,
-  });
+  const waiting = waits(failed, container.container, "PostStartHookError", message, turn.now);
   return container.state === "running" ? stopContainers(turn, waiting, [container]) : waiting;
 }
 

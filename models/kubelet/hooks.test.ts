@@ -146,6 +146,12 @@ describe("a postStart hook", () => {
     });
   });
 
+  test("that fails lets the next container start before its own starts again", () => {
+    const app = container("app", { postStart: { exec: { command: ["sleep", "20"] } } });
+    const node = nodeWith([app, container("next", undefined)], [{ image: "app", exitsAfterUs: 3 * SECOND }]);
+    expect(names(node).sort()).toEqual(["app", "next"]);
+  });
+
   test("by http fails while the program does not listen yet", () => {
     const app = container("app", { postStart: { httpGet: { path: "/warm", port: 80 } } });
     const node = nodeWith([app], [{ image: "app", startsAfterUs: SECOND }]);

@@ -24,6 +24,7 @@ const SECOND_US = 1_000_000;
 export function startNext(turn: KubeletTurn, given: PodWorker, actions: PodActions): PodWorker {
   let worker = given;
   for (const container of [...actions.inits, ...actions.starts]) {
+    if (worker.failedStarts.includes(container.name)) continue;
     const isInit = actions.inits.includes(container);
     const tried = tryStart(turn, worker, container);
     if (tried.calls !== worker.calls) return tried;

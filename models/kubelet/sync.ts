@@ -47,12 +47,14 @@ function syncActive(turn: KubeletTurn, given: PodWorker): void {
   const after = act(turn, worker);
   const isMidway = after.calls.length > 0;
   const dueNow = earlier(after.dueNow, deadlineOf(turn, after));
-  const kept = turn.keep(workerWith(after, { isMidway, dueNow, replaced: isMidway ? after.replaced : [] }));
-  if (!isMidway && (worker.isMidway || after.waiting !== worker.waiting)) endOrReport(turn, kept);
+  const { replaced, failedStarts } = isMidway ? after : { replaced: [], failedStarts: [] };
+  const kept = turn.keep(workerWith(after, { isMidway, dueNow, replaced, failedStarts }));
+  if (isMidway) return;
+  if (worker.isMidway || after.waiting !== worker.waiting) endOrReport(turn, kept);
   // If a container was killed and could not start again, only sidecars may be left. In the real kubelet, the event of
   // its exit begins the sync that stops them.
-  if (!isMidway && after.replaced.length > 0 && podActions(kept, turn.snapshot(kept.uid)).killsPod)
-    turn.dirty.add(kept.uid);
+  const stopsSidecars = after.replaced.length > 0 && podActions(kept, turn.snapshot(kept.uid)).killsPod;
+  if (stopsSidecars || after.failedStarts.length > 0) turn.dirty.add(kept.uid);
 }
 
 /**

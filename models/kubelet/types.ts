@@ -207,6 +207,8 @@ export interface PodWorker {
   readonly isMidway: boolean;
   /** The containers that this sync has killed in order to start them again, whatever their exit code. */
   readonly replaced: readonly ContainerId[];
+  /** The names of the containers that this sync has started in vain. Only the next sync starts them again. */
+  readonly failedStarts: readonly string[];
   readonly probes: readonly Probing[];
   readonly backoffs: readonly Backoff[];
   readonly waiting: readonly WaitReason[];

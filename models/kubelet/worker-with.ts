@@ -27,6 +27,7 @@ export function workerWith(worker: PodWorker, changes: Partial<PodWorker>): PodW
     calls: worker.calls,
     isMidway: worker.isMidway,
     replaced: worker.replaced,
+    failedStarts: worker.failedStarts,
     probes: worker.probes,
     backoffs: worker.backoffs,
     waiting: worker.waiting,

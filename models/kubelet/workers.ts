@@ -160,6 +160,7 @@ function newWorker(turn: KubeletTurn, uid: Uid, pod: Pod, source: PodWorker["sou
     calls: [],
     isMidway: false,
     replaced: [],
+    failedStarts: [],
     probes: [],
     backoffs: [],
     waiting: [],
