@@ -1,7 +1,7 @@
 /** Runs new seeds of the built-in suites on a pinned commit, and keeps their failures. */
 import { execFileSync } from "node:child_process";
 import { randomInt } from "node:crypto";
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import process from "node:process";
 import { Command } from "commander";
@@ -55,7 +55,9 @@ function checkoutOf(commit: string, folder: string): string {
   if (existsSync(checkout)) return checkout;
   const unfinished = mkdtempSync(`${checkout}-`);
   installCommit(commit, unfinished);
-  renameSync(unfinished, checkout);
+  // Another soak test may have installed the same commit meanwhile.
+  if (existsSync(checkout)) rmSync(unfinished, { recursive: true });
+  else renameSync(unfinished, checkout);
   return checkout;
 }
 
