@@ -58,9 +58,9 @@ export const jobsActInTime: ClusterProperty = {
         const omission = overdueAlways(facts, poll) ?? (mayWait ? null : overdueUnlessWaiting(facts, streak, poll));
         if (omission !== null) yield [key, `leaves Job ${key} ${omission}`];
       }
-      // The real controller also queues all pods of a Job under one key, which has the Job's selector.
-      const selectors = poll.leader.controller("job")!.syncingKeys.filter((key) => key.includes("="));
-      const maySync = ({ metadata }: Pod) => selectors.some((key) => key.startsWith(`orphan:${metadata.namespace}/`));
+      // The real controller also queues all pods of a Job under one key, which has "?" and the Job's selector.
+      const { syncingKeys } = poll.leader.controller("job")!;
+      const maySync = (pod: Pod) => syncingKeys.some((key) => key.startsWith(`orphan:${pod.metadata.namespace}/?`));
       for (const pod of poll.view.all<Pod>("pods").filter((one) => !maySync(one)))
         if (isTracked(pod) && isAbandoned(pod, poll, leftBehind.has(`${poll.leader.identity} ${uidOf(pod)}`)))
           yield [`orphan:${keyOf(pod)}`, `leaves its finalizer on pod ${keyOf(pod)}, which no Job will count`];

@@ -67,6 +67,12 @@ test("a known finding explains each surplus deletion of a DaemonSet's pods", { t
   expect(violations).toBeGreaterThan(10);
 });
 
+test("a known finding explains the finalizer of a deleted Job with any selector", { timeout: BUILD_MS }, async () => {
+  const id = "deleted-job-leaves-a-finalizer";
+  const file = "scenarios/real/deleted-job-with-a-set-selector.yaml";
+  expect((await attributions("control-plane", id, 1, file).next()).value).toEqual({ kind: "known", findings: [id] });
+});
+
 test("the real scheduler chooses among equal volumes as the properties expect", { timeout: BUILD_MS }, async () => {
   const file = "scenarios/scheduler/volumes-of-the-same-size.yaml";
   expect(await attributions("scheduler", "", 12, file).next()).toEqual({ done: true });
