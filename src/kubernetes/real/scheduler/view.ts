@@ -2,10 +2,10 @@
  * Keeps the state by which properties judge the real scheduler. The nodes and their pods follow from the informers and
  * from the pods that it has assumed, and not from its own cache. So a mistake in that cache shows as a wrong decision.
  */
-import { isDeepStrictEqual } from "node:util";
 import { emptyOrderedMap, mapDelete, mapEntries, mapGet, mapSet } from "../../../../models/kernel/index.ts";
 import type { ApiRequest, ApiResponse } from "../../../../models/machinery/api.ts";
 import type { InformerEvent } from "../../../../models/machinery/client/types.ts";
+import { deepEqual } from "../../../../models/machinery/equality.ts";
 import type { Node, Pod, Uid } from "../../../../models/machinery/kinds/index.ts";
 import { keyOf } from "../../../../models/machinery/meta.ts";
 import { objectOf } from "../../../../models/machinery/status.ts";
@@ -182,7 +182,7 @@ function reject(turn: SchedulerTurn, report: Extract<SchedulerReport, { kind: "r
     unschedulablePlugins: plugins,
     nominated,
     victims: onNode.filter((other) => victims.includes(uidOf(other.pod))),
-    isPreemptorChanged: latest === null || !isDeepStrictEqual(latest.metadata.labels, pod.pod.metadata.labels),
+    isPreemptorChanged: latest === null || !deepEqual(latest.metadata.labels, pod.pod.metadata.labels),
   });
 }
 
