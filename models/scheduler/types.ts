@@ -266,10 +266,10 @@ export interface Decision {
   readonly nominated: string;
   readonly victims: readonly PodInfo[];
   /**
-   * Whether the pod was deleted, replaced or relabeled during the attempt, and preemption has seen that change, which
-   * the filters have not. Only the real scheduler reads the pod twice (preemption.go, Preempt).
+   * The pod that preemption has worked for, if it was relabeled or replaced during the attempt, or null if it was
+   * deleted. The filters have not seen that change. Only the real scheduler reads the pod twice (preemption.go, Preempt).
    */
-  readonly isPreemptorChanged?: boolean;
+  readonly changedPod?: Pod | null;
 }
 
 /** A pod that is being bound to its node (bindingCycle). */

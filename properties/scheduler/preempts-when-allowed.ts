@@ -12,7 +12,7 @@ export const preemptsWhenAllowed: ClusterProperty = {
   monitor(context) {
     const decisions = decisionsOf(context);
     decisions.listen((decided) => {
-      if (decided.decision.node !== "" || decided.isError || decided.decision.isPreemptorChanged) return;
+      if (decided.decision.node !== "" || decided.isError) return;
       const wrong = whatIsWrong(decided);
       if (wrong !== null) context.violate(`${decided.name} ${wrong}`, evidenceOf(decided));
     });
@@ -21,7 +21,7 @@ export const preemptsWhenAllowed: ClusterProperty = {
 };
 
 function whatIsWrong(decided: Decided): string | null {
-  const { pod, known, decision } = decided;
+  const { preemptor: pod, known, decision } = decided;
   const isAllowed = mayPreempt(decided);
   if (decision.nominated !== "") {
     if (isAllowed !== false) return null;
@@ -31,7 +31,7 @@ function whatIsWrong(decided: Decided): string | null {
         : `its victims on ${pod.status?.nominatedNodeName} are still terminating`;
     return `preempts pods on ${decision.nominated}, although ${why}`;
   }
-  if (isAllowed !== true) return null;
+  if (isAllowed !== true || decision.changedPod !== undefined) return null;
   const node = known.cluster.nodes.find((one) => choiceOn(known, pod, one, []) !== null);
   return node === undefined ? null : `preempts no pods, although that would make room on ${node.metadata.name}`;
 }

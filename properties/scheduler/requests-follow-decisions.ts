@@ -74,7 +74,7 @@ export const requestsFollowDecisions: ClusterProperty = {
     const isMarked = (uid: Uid) => marked.has(uid) || ledger.byUid(uid) === undefined;
     /** The real scheduler patches and deletes pods by name. These are the UIDs that its decisions last had for each name. */
     const uids = new Map<string, Uid>();
-    decisions.listen(({ process: { id }, pod, decision, known }) => {
+    decisions.listen(({ process: { id }, pod, preemptor, decision, known }) => {
       const nominated = known.nominated.get(decision.nominated) ?? [];
       for (const one of [pod, ...nominated, ...decision.victims.map((victim) => victim.pod)])
         uids.set(`${id} ${keyOf(one)}`, uidOf(one));
@@ -92,7 +92,7 @@ export const requestsFollowDecisions: ClusterProperty = {
         own.marksLeft++;
       }
       for (const other of nominated)
-        if (priorityOf(other) < priorityOf(pod)) permitsOf(id, uidOf(other)).isOutranked = true;
+        if (priorityOf(other) < priorityOf(preemptor)) permitsOf(id, uidOf(other)).isOutranked = true;
     });
     /** The victim of each patch that marks one, by scheduler and call, until the scheduler has its answer. */
     const marks = new Map<string, Permits>();

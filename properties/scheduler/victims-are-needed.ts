@@ -18,7 +18,7 @@ export const victimsAreNeeded: ClusterProperty = {
   monitor(context) {
     const decisions = decisionsOf(context);
     decisions.listen((decided) => {
-      if (decided.decision.nominated === "" || decided.decision.isPreemptorChanged) return;
+      if (decided.decision.nominated === "") return;
       const wrong = whatIsWrong(decided);
       if (wrong !== null) context.violate(wrong, evidenceOf(decided));
     });
@@ -27,12 +27,14 @@ export const victimsAreNeeded: ClusterProperty = {
 };
 
 function whatIsWrong(decided: Decided): string | null {
-  const { pod, decision, known, name } = decided;
+  const { preemptor: pod, decision, known, name } = decided;
   const { nominated } = decision;
   const victims = decision.victims.map((info) => info.pod);
   const equal = victims.find((victim) => priorityOf(victim) >= priorityOf(pod));
   if (equal !== undefined)
     return `${equal.metadata.name} of priority ${priorityOf(equal)} is preempted for ${name} of priority ${priorityOf(pod)}`;
+  // The search for victims has mixed the filters' state of the earlier pod with the later one.
+  if (decision.changedPod !== undefined) return null;
   const budgets = informed(decided.state, "poddisruptionbudgets").map(([, object]) => object as PodDisruptionBudget);
   const node = known.cluster.nodes.find(({ metadata }) => metadata.name === nominated);
   const usual = node === undefined ? null : choiceOn(known, pod, node, budgets);

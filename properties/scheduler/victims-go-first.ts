@@ -53,7 +53,7 @@ export const victimsGoFirst: ClusterProperty = {
       const victims = decision.victims.map((info) => info.pod).filter((victim) => !isDeleting(victim));
       if (victims.length === 0) return;
       const outranked = (known.nominated.get(decision.nominated) ?? []).filter(
-        (other) => priorityOf(other) < priorityOf(pod) && (other.status?.nominatedNodeName ?? "") !== "",
+        (other) => priorityOf(other) < priorityOf(decided.preemptor) && (other.status?.nominatedNodeName ?? "") !== "",
       );
       own.set(uidOf(pod), { victims, outranked: new Set(outranked.map(uidOf)) });
     });

@@ -23,7 +23,7 @@ const UNRESOLVABLE = ["NodeUnschedulable", "NodeName", "TaintToleration", "NodeA
  * while victims are terminating on its nominated node, unless that node has become useless for it. Null if that
  * depends on which of several filters is asked first.
  */
-export function mayPreempt({ pod, known }: Decided): boolean | null {
+export function mayPreempt({ preemptor: pod, known }: Decided): boolean | null {
   if (pod.spec.preemptionPolicy === "Never") return false;
   const node = known.cluster.nodes.find(({ metadata }) => metadata.name === pod.status?.nominatedNodeName);
   if (node === undefined) return true;

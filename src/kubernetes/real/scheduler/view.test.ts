@@ -81,9 +81,10 @@ test.for([
   ["is relabeled", { ...first, metadata: { ...first.metadata, labels: { app: "b" } } }, true],
   ["is replaced", { ...first, metadata: { ...first.metadata, uid: "other" } }, true],
   ["is deleted", null, true],
-] as const)("a rejection is a decision if its pod %s during the attempt", ([, latest, isPreemptorChanged]) => {
+] as const)("a rejection is a decision if its pod %s during the attempt", ([, latest, isChanged]) => {
   const { state } = turnAfter(attempt(first));
   const turn = new SchedulerTurn(CLOCK, withPods(state, latest === null ? [] : [latest]));
   follow(turn, { kind: "rejected", message: "full", plugins: ["NodeResourcesFit"], nominated: "", victims: [] });
-  expect(turn.state.lastDecision).toMatchObject({ pod: { pod: first }, isPreemptorChanged });
+  expect(turn.state.lastDecision).toMatchObject({ pod: { pod: first } });
+  expect(turn.state.lastDecision!.changedPod).toBe(isChanged ? latest : undefined);
 });

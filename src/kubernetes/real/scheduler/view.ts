@@ -174,15 +174,17 @@ function reject(turn: SchedulerTurn, report: Extract<SchedulerReport, { kind: "r
   const { state } = turn;
   const { pod, queued } = state.attempt!;
   const { message, plugins, nominated, victims } = report;
-  const latest = turn.pod(queued.key, queued.uid);
+  const latest = turn.api.view<Pod>("pods").byKey(queued.key);
+  const isSame = latest?.metadata.uid === queued.uid;
+  const isChanged = !isSame || !deepEqual(latest.metadata.labels, pod.pod.metadata.labels);
   const onNode = nodesOf(state.snapshot.nodes).find(({ name }) => name === nominated)?.pods ?? [];
   decide(turn, {
-    ...(latest?.status && { pod: { ...pod, pod: { ...pod.pod, status: latest.status } } }),
+    ...(isSame && latest.status && { pod: { ...pod, pod: { ...pod.pod, status: latest.status } } }),
     message,
     unschedulablePlugins: plugins,
     nominated,
     victims: onNode.filter((other) => victims.includes(uidOf(other.pod))),
-    isPreemptorChanged: latest === null || !deepEqual(latest.metadata.labels, pod.pod.metadata.labels),
+    ...(isChanged && { changedPod: latest }),
   });
 }
 
