@@ -112,6 +112,8 @@ function act(turn: KubeletTurn, given: PodWorker): PodWorker {
   const actions = inRestartUnits(turn, given, podActions(given, snapshot));
   const worker = withReplaced(given, actions);
   if (actions.removes.length > 0) return resetAll(turn, worker, actions.removes);
+  // A sync kills the pod before it starts containers, so after a failed start only the next sync does.
+  if (actions.killsPod && worker.failedStarts.length > 0) return worker;
   if (actions.killsPod) {
     const running = snapshot.containers.filter(({ state }) => state === "running");
     if (running.length > 0) return stopContainers(turn, worker, nextToStop(worker, running));
