@@ -25,7 +25,7 @@ export const jobPodsStayUntilCounted: ClusterProperty = {
         if (adoptsUntracked(exchange.request))
           context.violate(`Job ${key}: ${leader.id} adopts a pod without adding its finalizer`);
         const pod = removesFinalizer(exchange) ? exchange.view.get<Pod>("pods", keyOfRequest(exchange.request)) : null;
-        if (!pod || !key.endsWith(`:${keyOf(pod)}`)) return;
+        if (!pod || !key.startsWith("orphan:")) return;
         const job = ledger.byUid(controllerOf(pod)?.uid ?? "")?.object as Job | undefined;
         if (job?.kind === "Job" && finalConditionOf(job) === undefined)
           context.violate(`Job ${keyOf(job)}: ${leader.id} takes pod ${pod.metadata.name} for an orphan`);
