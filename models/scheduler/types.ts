@@ -2,7 +2,7 @@ import type { MachineTypes, Micros, OrderedMap, ProcessId } from "../kernel/inde
 import type { ApiMessage } from "../machinery/api.ts";
 import type { ElectionConfig, ElectionState } from "../machinery/client/election.ts";
 import type { ApiConfig, ApiState } from "../machinery/client/types.ts";
-import type { KubeObject, Node, PersistentVolume, PersistentVolumeClaim, Uid } from "../machinery/kinds/index.ts";
+import type { KubeObject, Node, PersistentVolume, PersistentVolumeClaim, Pod, Uid } from "../machinery/kinds/index.ts";
 import type { PodInfo } from "./framework/pod-info.ts";
 import type { Snapshot } from "./framework/snapshot.ts";
 import type { ProfileSpec } from "./plugins/profiles.ts";
