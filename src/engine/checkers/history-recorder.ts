@@ -1,6 +1,6 @@
-import type { Input, MachineTypes, ProcessId, RequestId } from "../../../models/kernel/index.ts";
+import type { Draft, Input, MachineTypes, ProcessId, RequestId } from "../../../models/kernel/index.ts";
 import type { Observer, ProcessView } from "../simulator/system.ts";
-import type { Call } from "./history.ts";
+import { type Call, CallerNames } from "./history.ts";
 
 /** Tells a history recorder how to recognize client calls and their outcomes in a simulated world. */
 export interface CallFormat<T extends MachineTypes, Op> {
@@ -44,8 +44,6 @@ export interface CallListener<Op> {
   unknown?(call: RecordedCall<Op>): void;
 }
 
-type Mutable<T> = { -readonly [K in keyof T]: T[K] };
-
 /**
  * Records the calls of all clients in a run as a history. A call lasts from when its message is sent until the client
  * receives the response. If the client gives up or crashes first, the outcome is unknown.
@@ -55,14 +53,9 @@ type Mutable<T> = { -readonly [K in keyof T]: T[K] };
 export class HistoryRecorder<T extends MachineTypes, Op> implements Observer<T> {
   readonly #format: CallFormat<T, Op>;
   readonly #listener: CallListener<Op>;
-  readonly #calls: Mutable<RecordedCall<Op>>[] = [];
-  readonly #open = new Map<RequestId, Mutable<RecordedCall<Op>>>();
-  /**
-   * For each client, its process names in the history that have no open call and can be reused. A name is never reused
-   * after a call with an unknown outcome.
-   */
-  readonly #idle = new Map<ProcessId, string[]>();
-  readonly #named = new Map<ProcessId, number>();
+  readonly #calls: Draft<RecordedCall<Op>>[] = [];
+  readonly #open = new Map<RequestId, Draft<RecordedCall<Op>>>();
+  readonly #names = new CallerNames((client, index) => `${client}/${index + 1}`);
   #position = 0;
 
   constructor(format: CallFormat<T, Op>, listener: CallListener<Op> = {}) {
@@ -83,8 +76,8 @@ export class HistoryRecorder<T extends MachineTypes, Op> implements Observer<T> 
   onSend(process: ProcessView<T>, to: ProcessId, message: T["message"]): void {
     const made = this.#format.invocation(message);
     if (made === null || this.#open.has(made.id)) return;
-    const call: Mutable<RecordedCall<Op>> = {
-      process: this.#idle.get(process.id)?.pop() ?? this.#newName(process.id),
+    const call: Draft<RecordedCall<Op>> = {
+      process: this.#names.take(process.id),
       op: made.op,
       invokedAt: this.#position++,
       returnedAt: Number.POSITIVE_INFINITY,
@@ -110,21 +103,15 @@ export class HistoryRecorder<T extends MachineTypes, Op> implements Observer<T> 
     for (const call of this.#open.values()) if (call.client === process.id) this.#end(call, UNKNOWN);
   }
 
-  #end(call: Mutable<RecordedCall<Op>>, outcome: CallOutcome<Op>): void {
+  #end(call: Draft<RecordedCall<Op>>, outcome: CallOutcome<Op>): void {
     this.#open.delete(call.id);
     call.status = outcome.kind;
     if (outcome.kind === "returned") {
       call.op = outcome.op;
       call.returnedAt = this.#position++;
-      this.#idle.getOrInsert(call.client, []).push(call.process);
+      this.#names.give(call.client, call.process);
     }
     this.#listener[outcome.kind]?.(call);
-  }
-
-  #newName(client: ProcessId): string {
-    const number = (this.#named.get(client) ?? 0) + 1;
-    this.#named.set(client, number);
-    return `${client}/${number}`;
   }
 }
 

@@ -22,6 +22,30 @@ export interface Call<Op> {
   readonly returnedAt: number;
 }
 
+/** Allocates the names of callers, so that each name has at most one open call. A client may thus get several names. */
+export class CallerNames {
+  readonly #free = new Map<string, string[]>();
+  readonly #counts = new Map<string, number>();
+  readonly #nameOf: (client: string, index: number) => string;
+
+  constructor(nameOf: (client: string, index: number) => string) {
+    this.#nameOf = nameOf;
+  }
+
+  take(client: string): string {
+    const free = this.#free.get(client)?.pop();
+    if (free !== undefined) return free;
+    const count = this.#counts.get(client) ?? 0;
+    this.#counts.set(client, count + 1);
+    return this.#nameOf(client, count);
+  }
+
+  /** Frees a name. That must not happen after a call with an unknown outcome. */
+  give(client: string, name: string): void {
+    this.#free.getOrInsert(client, []).push(name);
+  }
+}
+
 /**
  * The sequential specification of an object, against which a history is checked.
  *

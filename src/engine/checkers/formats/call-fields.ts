@@ -12,16 +12,16 @@ interface KnownKey {
   readonly line: number;
 }
 
-/** Reads the fields that the calls of all models share, and collects the errors of a history's calls. */
+/** The base of the readers of calls. It reads the fields that all models share, and collects the errors in them. */
 export class CallFields {
   readonly flaws: HistoryError[] = [];
-  readonly #notation: Notation;
+  readonly notation: Notation;
   /** The keys so far, by their text without quotes or a colon. */
   readonly #keys = new Map<string, KnownKey>();
   #first: { readonly hasKey: boolean; readonly line: number } | null = null;
 
   constructor(notation: Notation) {
-    this.#notation = notation;
+    this.notation = notation;
   }
 
   /**
@@ -46,9 +46,9 @@ export class CallFields {
   /** Prints a key. Records an error, and returns undefined, if an earlier key differs from it only in its type. */
   printKey(key: Edn, line: number): string | undefined {
     const { kind } = key;
-    if (kind !== "string" && kind !== "keyword" && kind !== "whole") return printEdn(key, this.#notation);
+    if (kind !== "string" && kind !== "keyword" && kind !== "whole") return this.print(key);
     const name = kind === "string" ? key.value : kind === "keyword" ? key.name : key.text;
-    const known = this.#keys.getOrInsertComputed(name, () => ({ kind, text: printEdn(key, this.#notation), line }));
+    const known = this.#keys.getOrInsertComputed(name, () => ({ kind, text: this.print(key), line }));
     if (known.kind === kind) return known.text;
     this.reject(line, "key", `expected ${known.text}, as on line ${known.line}, not ${this.format(key)}`);
     return undefined;
@@ -72,20 +72,18 @@ export class CallFields {
     if (word === "false" && mayDecline) return outcome === "ok" ? "fail" : outcome;
     if (answered!.kind === asked?.kind && invocation.line !== completion.line)
       return this.#rejectAnswer("value", asked, invocation.line, answered, completion.line);
-    const accepted = `the value of the call, true, ${mayDecline ? "false, " : ""}${formatName("ok", this.#notation)} or nothing`;
-    const expected = `expected ${accepted} as the answer to ${invocation.f}`;
-    return this.reject(completion.line, "value", `${expected}, not ${this.format(answered)}`);
+    const accepted = `the value of the call, true, ${mayDecline ? "false, " : ""}${formatName("ok", this.notation)} or nothing`;
+    return this.rejectValue(completion.line, `${accepted} as the answer to ${invocation.f}`, answered);
   }
 
   /** Returns the value that a successful call has read, or null after an error. */
   answerOf({ invocation, completion }: RecordedCall): Edn | null {
     const { f, value, line, call } = invocation;
-    const nil = this.#notation === "edn" ? "nil" : "null";
-    if (completion.value === null)
-      return this.reject(completion.line, "value", `expected what was read, or ${nil}, not nothing`);
+    const nil = this.notation === "edn" ? "nil" : "null";
+    if (completion.value === null) return this.rejectValue(completion.line, `what was read, or ${nil}`, null);
     // The invocation of a read may carry the result: single-record calls and Knossos's output put it there.
     if (call !== null || isNil(value) || areEqual(value, completion.value)) return completion.value;
-    const where = `what ${f} is answered stands in its ${formatName("ok", this.#notation)}`;
+    const where = `what ${f} is answered stands in its ${formatName("ok", this.notation)}`;
     return this.reject(line, "value", `expected ${nil}, not ${this.format(value)}: ${where}`);
   }
 
@@ -94,8 +92,16 @@ export class CallFields {
     return null;
   }
 
+  rejectValue(line: number, expected: string, found: Edn | null): null {
+    return this.reject(line, "value", `expected ${expected}, not ${this.format(found)}`);
+  }
+
+  print(value: Edn): string {
+    return printEdn(value, this.notation);
+  }
+
   format(value: Edn | null): string {
-    return formatValue(value, this.#notation);
+    return formatValue(value, this.notation);
   }
 
   #rejectAnswer(field: "key" | "value", asked: Edn | null, since: number, answered: Edn | null, line: number): null {

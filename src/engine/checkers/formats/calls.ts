@@ -1,3 +1,4 @@
+import { CallerNames } from "../history.ts";
 import type { Notation } from "./edn.ts";
 import {
   type EventStream,
@@ -54,7 +55,7 @@ export function joinCalls(events: EventStream, notation: Notation, visit: (call:
   const callErrors: HistoryError[] = [];
   const lineErrors: HistoryError[] = [];
   const open = new Map<string | number, OpenCall>();
-  const names = new FreeNames();
+  const names = new CallerNames((process, index) => process + "'".repeat(index));
   let operations = 0;
   let failed = 0;
   let unanswered = 0;
@@ -114,25 +115,4 @@ export function joinCalls(events: EventStream, notation: Notation, visit: (call:
     open: left.map(({ invocation }) => invocation.line),
     flaws: lineErrors.length > 0 ? lineErrors : callErrors,
   };
-}
-
-/**
- * Allocates caller names so that each name has at most one open call. A call gets the name of its process, with
- * apostrophes appended if that name is in use.
- */
-class FreeNames {
-  readonly #free = new Map<string, string[]>();
-  readonly #taken = new Map<string, number>();
-
-  take(process: string): string {
-    const free = this.#free.get(process)?.pop();
-    if (free !== undefined) return free;
-    const taken = this.#taken.get(process) ?? 0;
-    this.#taken.set(process, taken + 1);
-    return process + "'".repeat(taken);
-  }
-
-  give(process: string, name: string): void {
-    this.#free.getOrInsert(process, []).push(name);
-  }
 }

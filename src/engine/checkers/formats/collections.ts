@@ -10,8 +10,8 @@ import {
 } from "../set-history.ts";
 import { CallFields } from "./call-fields.ts";
 import type { RecordedCall } from "./calls.ts";
-import { type Edn, type Notation, printEdn } from "./edn.ts";
-import { type HistoryError, isNil, unknownOperation } from "./events.ts";
+import type { Notation } from "./edn.ts";
+import { isNil, unknownOperation } from "./events.ts";
 
 export type { CollectionViolation };
 
@@ -19,20 +19,15 @@ export type { CollectionViolation };
 export const COLLECTIONS = { set: ["add", "read"], queue: ["enqueue", "dequeue", "drain"] } as const;
 
 /** Collects the calls on sets or queues, and checks them. Each key is a collection of its own. */
-export class CollectionCalls {
-  readonly flaws: HistoryError[];
+export class CollectionCalls extends CallFields {
   readonly #kind: keyof typeof COLLECTIONS;
-  readonly #notation: Notation;
-  readonly #fields: CallFields;
   /** The calls by key. Only the lists of one kind of collection are used. */
   readonly #histories = new Map<string | null, SetHistory & QueueHistory>();
   #findings: readonly (CollectionFindings & { readonly key: string | null })[] | null = null;
 
   constructor(kind: keyof typeof COLLECTIONS, notation: Notation) {
+    super(notation);
     this.#kind = kind;
-    this.#notation = notation;
-    this.#fields = new CallFields(notation);
-    this.flaws = this.#fields.flaws;
   }
 
   /** The number of acknowledged elements whose loss no answer would have shown. */
@@ -61,17 +56,17 @@ export class CollectionCalls {
     const { line, type } = completion;
     const known: readonly string[] = COLLECTIONS[this.#kind];
     if (!known.includes(f)) {
-      this.#fields.reject(invocation.line, "f", unknownOperation(f, known, this.#notation));
+      this.reject(invocation.line, "f", unknownOperation(f, known, this.notation));
       return;
     }
-    const key = this.#fields.keyOf(call);
+    const key = this.keyOf(call);
     if (key === undefined) return;
     this.#findings = null;
     const history = this.#histories.getOrInsertComputed(key, emptyHistory);
     const isDrain = f === "drain";
     if (f === "add" || f === "enqueue") {
       const element = this.#addedElement(call);
-      const outcome = element === null ? null : this.#fields.outcomeOfChange(call, true);
+      const outcome = element === null ? null : this.outcomeOfChange(call, true);
       if (element === null || outcome === null) return;
       const addition = { invokedAt, returnedAt, line, element };
       if (outcome !== "fail") (f === "add" ? history.additions : history.enqueues).push(addition);
@@ -104,19 +99,16 @@ export class CollectionCalls {
   #addedElement(call: RecordedCall): string | null {
     const { f, value, line } = call.invocation;
     // A dequeue that returns nil has found nothing, so nil cannot be an element of a queue.
-    if (value === null || (f === "enqueue" && isNil(value)))
-      return this.#fields.reject(line, "value", `expected what is put in, not ${this.#fields.format(value)}`);
-    return printEdn(value, this.#notation);
+    if (value === null || (f === "enqueue" && isNil(value))) return this.rejectValue(line, "what is put in", value);
+    return this.print(value);
   }
 
   #foundElements(call: RecordedCall): readonly string[] {
-    const print = (item: Edn) => printEdn(item, this.#notation);
-    const found = this.#fields.answerOf(call);
+    const found = this.answerOf(call);
     if (found === null || found.kind === "nil") return [];
-    if (call.invocation.f === "dequeue") return [print(found)];
-    if (found.kind === "vector" || found.kind === "list" || found.kind === "set") return found.items.map(print);
-    const message = `expected all elements, such as [1 2], not ${this.#fields.format(found)}`;
-    this.#fields.reject(call.completion.line, "value", message);
+    if (call.invocation.f === "dequeue") return [this.print(found)];
+    if ("items" in found) return found.items.map((item) => this.print(item));
+    this.rejectValue(call.completion.line, "all elements, such as [1 2]", found);
     return [];
   }
 }

@@ -35,6 +35,8 @@ export class EdnSyntaxError extends Error {
 
 const DEPTH_MAX = 100;
 const SPACE = /[\s,]/;
+/** For each ASCII character, 1 if it ends a token. */
+const DELIMITERS = new Uint8Array(128).map((_, code) => Number(/[\s,";()[\]{}]/.test(String.fromCharCode(code))));
 const LINE_FEED = 10;
 const SEMICOLON = 59;
 const COLON = 58;
@@ -296,19 +298,7 @@ export class EdnReader {
 
 /** Whether a character ends a number, a name or a keyword. */
 function isDelimiter(code: number): boolean {
-  switch (code) {
-    case 34:
-    case 40:
-    case 41:
-    case 59:
-    case 91:
-    case 93:
-    case 123:
-    case 125:
-      return true;
-    default:
-      return isSpace(code);
-  }
+  return code < 128 ? DELIMITERS[code] === 1 : isSpace(code);
 }
 
 /** Whether a text is a non-negative integer in canonical form: only digits, with no sign or leading zero. */

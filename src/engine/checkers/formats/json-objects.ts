@@ -38,39 +38,29 @@ const CLOSE = 125;
 /** Reads the objects of a text: one on each line, over several lines, or in an array around all of them. */
 export function* jsonObjects(text: string, lengthMax = ANY_LENGTH): Generator<JsonObject> {
   let line = 1;
-  for (let at = 0; at < text.length;) {
+  let at = 0;
+  /** Reports that no valid object begins here. Parsing resumes on the next line. */
+  const skipLine = (problem: string | null): JsonObject => {
+    const from = at;
+    at = endOfLine(text, from);
+    return { line, fields: null, text: text.slice(from, at), problem, repeated: null };
+  };
+  while (at < text.length) {
     const code = text.charCodeAt(at);
     if (code === FEED) line++;
     if (code !== OPEN) {
-      if (/[\s,[\]\uFEFF]/.test(text[at]!)) {
-        at++;
-        continue;
-      }
-      const end = endOfLine(text, at);
-      yield { line, fields: null, text: text.slice(at, end), problem: "", repeated: null };
-      at = end;
+      if (/[\s,[\]\uFEFF]/.test(text[at]!)) at++;
+      else yield skipLine("");
       continue;
     }
     const found = extentOf(text, at);
-    if (found === "too deep") {
-      yield {
-        line,
-        fields: null,
-        text: text.slice(at, endOfLine(text, at)),
-        problem: TOO_DEEP_MESSAGE,
-        repeated: null,
-      };
-      return;
-    }
+    if (found === "too deep") return yield skipLine(TOO_DEEP_MESSAGE);
     const end = found?.end ?? endOfLine(text, at);
     checkEventLength(end - at, lengthMax);
     const content = text.slice(at, end);
     const parsed = found === null ? null : parse(content, found.longNumbers);
     if (parsed === null || typeof parsed === "string") {
-      // The object has no valid end, so resume parsing on the next line.
-      const next = endOfLine(text, at);
-      yield { line, fields: null, text: text.slice(at, next), problem: parsed, repeated: null };
-      at = next;
+      yield skipLine(parsed);
       continue;
     }
     const repeated = found!.fields > Object.keys(parsed).length ? repeatedField(content) : null;

@@ -4,23 +4,16 @@ import { type Edn, EdnReader, type Notation } from "./edn.ts";
 import { EtcdReader } from "./etcd-operations.ts";
 import type { HistoryError } from "./events.ts";
 import { ednOf } from "./json-lines.ts";
-import { REGISTER_MODELS, type RegisterModelName, RegisterReader } from "./register-operations.ts";
+import { type DeclineOptions, REGISTER_MODELS, type RegisterModelName, RegisterReader } from "./register-operations.ts";
 import { type InvalidHistory, type ParsedCalls, READING_OPTIONS, type ReadingOptions, readCalls } from "./source.ts";
 import { TransactionReader } from "./transactions.ts";
 
 /** The names of the models that are checked by searching for an order of the calls that explains the responses. */
 export type SearchModelName = RegisterModelName | "etcd" | "txn";
 
-export interface ReadOptions extends ReadingOptions {
+export interface ReadOptions extends ReadingOptions, DeclineOptions {
   /** The initial value of each register, in the notation of the file. Null if registers start empty. */
   readonly initial: string | null;
-  /**
-   * Whether a cas that fails without an error reason must have found a different value. If false, such a cas just had
-   * no effect, as in Jepsen.
-   */
-  readonly strictCas: boolean;
-  /** See `DeclineOptions`. */
-  readonly checksDeclines?: boolean;
 }
 
 const READ_OPTIONS: ReadOptions = { ...READING_OPTIONS, initial: null, strictCas: false };

@@ -4,7 +4,7 @@ import { LOCK_HELD, type MultiRegisterOp, multiRegisterModel } from "../models/m
 import { CallFields } from "./call-fields.ts";
 import type { RecordedCall } from "./calls.ts";
 import { type Edn, type Notation, printEdn } from "./edn.ts";
-import { type HistoryError, isNil, unknownOperation, wordOf } from "./events.ts";
+import { isNil, unknownOperation, wordOf } from "./events.ts";
 import type { Outcome } from "./outcomes.ts";
 
 /** The action of an operation on a register. A lock is a register that is held or empty. */
@@ -37,7 +37,10 @@ export type RegisterModelName = keyof typeof REGISTER_MODELS;
 
 /** Says which calls without an effect count as reads of their register. */
 export interface DeclineOptions {
-  /** Whether a cas that fails without an error has found another value. */
+  /**
+   * Whether a cas that fails without an error reason must have found a different value. If false, such a cas just had
+   * no effect, as in Jepsen.
+   */
   readonly strictCas: boolean;
   /** Whether the answer `false` means that a cas, a lock or a deletion has not found the value that it needs. */
   readonly checksDeclines?: boolean;
@@ -47,11 +50,8 @@ export interface DeclineOptions {
 const EMPTY = '""';
 
 /** Turns calls into operations on registers. */
-export class RegisterReader {
-  readonly flaws: HistoryError[];
-  readonly #fields: CallFields;
+export class RegisterReader extends CallFields {
   readonly #of: ModelOperations;
-  readonly #notation: Notation;
   readonly #options: DeclineOptions;
   readonly #initial: Edn | null;
   /** The operations that write or expect a missing value. Only {@link model} knows how the store shows one. */
@@ -63,10 +63,8 @@ export class RegisterReader {
 
   /** @param initial the initial value of each register, or null if registers start empty */
   constructor(of: ModelOperations, notation: Notation, options: DeclineOptions, initial: Edn | null) {
-    this.#fields = new CallFields(notation);
-    this.flaws = this.#fields.flaws;
+    super(notation);
     this.#of = of;
-    this.#notation = notation;
     this.#options = options;
     this.#initial = initial;
   }
@@ -90,32 +88,29 @@ export class RegisterReader {
   }
 
   read(call: RecordedCall): MultiRegisterOp | null {
-    const fields = this.#fields;
     const { f: name, line, value } = call.invocation;
     const { deeds, isStore } = this.#of;
     const action = Object.hasOwn(deeds, name) ? deeds[name] : undefined;
-    if (action === undefined)
-      return fields.reject(line, "f", unknownOperation(name, Object.keys(deeds), this.#notation));
+    if (action === undefined) return this.reject(line, "f", unknownOperation(name, Object.keys(deeds), this.notation));
     if (isStore && isNil(call.invocation.key))
-      return fields.reject(line, "key", `expected the key, not ${fields.format(call.invocation.key)}`);
-    const key = fields.keyOf(call);
+      return this.reject(line, "key", `expected the key, not ${this.format(call.invocation.key)}`);
+    const key = this.keyOf(call);
     if (key === undefined) return null;
     if (action === "read") {
-      const answer = call.completion.type === "ok" ? fields.answerOf(call) : null;
+      const answer = call.completion.type === "ok" ? this.answerOf(call) : null;
       if (answer === null) return null;
       const found = this.#text(answer);
       this.#sawNothing ||= found === null;
       return { kind: "read", name, key, value: found };
     }
     if (action === "acquire" || action === "release") return this.#lock(call, action, key);
-    const outcome = fields.outcomeOfChange(call, action === "cas" || action === "delete");
+    const outcome = this.outcomeOfChange(call, action === "cas" || action === "delete");
     if (outcome === null) return null;
     if (action === "cas") return this.#cas(call, outcome, key);
     if (action === "delete" && outcome !== "fail") return this.#withNothing("write", name, key);
     if (action === "delete") return this.#isCheckedDecline(call) ? this.#withNothing("read", name, key) : null;
-    if (value === null) return fields.reject(line, "value", "expected a value, not nothing");
-    if (action === "append" && value.kind !== "string")
-      return fields.reject(line, "value", `expected a string, not ${fields.format(value)}`);
+    if (value === null) return this.rejectValue(line, "a value", null);
+    if (action === "append" && value.kind !== "string") return this.rejectValue(line, "a string", value);
     if (outcome === "fail") return null;
     if (action === "append") return { kind: "append", name, key, value: printEdn(value) };
     if (value.kind === "nil") return this.#withNothing("write", name, key);
@@ -138,18 +133,12 @@ export class RegisterReader {
   #lock(call: RecordedCall, action: "acquire" | "release", key: string | null): MultiRegisterOp | null {
     const { type, value } = call.completion;
     // In Jepsen's histories, the type alone gives the outcome, and the value is the holder or a fencing token.
-    const hasToken = this.#notation === "edn" && value !== null && wordOf(value) !== "false";
-    const outcome = hasToken ? type : this.#fields.outcomeOfChange(call, true);
+    const hasToken = this.notation === "edn" && value !== null && wordOf(value) !== "false";
+    const outcome = hasToken ? type : this.outcomeOfChange(call, true);
     if (outcome === null || (outcome === "fail" && !this.#isCheckedDecline(call))) return null;
     const [from, to] = action === "acquire" ? [null, LOCK_HELD] : [LOCK_HELD, null];
-    return {
-      kind: "cas",
-      name: call.invocation.f,
-      key,
-      from,
-      to,
-      ok: outcome === "info" ? undefined : outcome === "ok",
-    };
+    const ok = outcome === "info" ? undefined : outcome === "ok";
+    return { kind: "cas", name: call.invocation.f, key, from, to, ok };
   }
 
   #cas(call: RecordedCall, outcome: Outcome, key: string | null): MultiRegisterOp | null {
@@ -157,9 +146,8 @@ export class RegisterReader {
     const { f: name, line, value } = invocation;
     const [from, to, more] = value?.kind === "vector" || value?.kind === "list" ? value.items : [];
     if (from === undefined || to === undefined || more !== undefined) {
-      const example = this.#notation === "edn" ? "[1 3]" : "[1,3]";
-      const expected = `expected the old and the new value, such as ${example}`;
-      return this.#fields.reject(line, "value", `${expected}, not ${this.#fields.format(value)}`);
+      const example = this.notation === "edn" ? "[1 3]" : "[1,3]";
+      return this.rejectValue(line, `the old and the new value, such as ${example}`, value);
     }
     const isStrict = this.#options.strictCas && !completion.hasReason;
     if (outcome === "fail" && !isStrict && !this.#isCheckedDecline(call)) return null;
@@ -171,6 +159,6 @@ export class RegisterReader {
 
   /** Prints a value in the notation of the file. Returns null for nil. */
   #text(value: Edn): string | null {
-    return value.kind === "nil" ? null : printEdn(value, this.#notation);
+    return value.kind === "nil" ? null : this.print(value);
   }
 }

@@ -22,12 +22,7 @@ export class TimestampReader {
 
   /** Parses a timestamp, relative to the first one. Returns null if the value is not a timestamp of the same form. */
   at(value: unknown): number | null {
-    const number =
-      typeof value === "number" || typeof value === "bigint"
-        ? value
-        : typeof value === "string"
-          ? numberOf(value)
-          : null;
+    const number = numberOf(value);
     const date = number === null && typeof value === "string" ? DATE.exec(value) : null;
     const time = date === null ? number : nanosecondsOf(date);
     if (time === null || (typeof time === "number" && !Number.isFinite(time))) return null;
@@ -50,11 +45,13 @@ const DATE = /^(\d{4})-(\d\d)-(\d\d)[T ](\d\d):(\d\d):(\d\d)(?:[.,](\d{1,9})\d*)
 /** Matches a number, also in the scientific notation of spreadsheets, such as `1.0605E+03`. */
 const NUMBER = /^(-?\d+)(?:\.(\d+))?(?:[eE]([+-]?\d{1,2}))?$/;
 
-function numberOf(text: string): number | bigint | null {
-  if (text.startsWith(LONG_NUMBER)) return BigInt(text.slice(1));
-  const [, whole, decimals = "", exponent = "0"] = NUMBER.exec(text) ?? [];
+function numberOf(value: unknown): number | bigint | null {
+  if (typeof value === "number" || typeof value === "bigint") return value;
+  if (typeof value !== "string") return null;
+  if (value.startsWith(LONG_NUMBER)) return BigInt(value.slice(1));
+  const [, whole, decimals = "", exponent = "0"] = NUMBER.exec(value) ?? [];
   if (whole === undefined) return null;
-  if (Number.isSafeInteger(Math.trunc(Number(text)))) return Number(text);
+  if (Number.isSafeInteger(Math.trunc(Number(value)))) return Number(value);
   const digits = BigInt(whole + decimals);
   const shift = BigInt(Number(exponent) - decimals.length);
   return shift < 0n ? digits / 10n ** -shift : digits * 10n ** shift;

@@ -3,8 +3,8 @@ import { type TransactionOp, transactionModel } from "../models/transactions.ts"
 import { TransactionLog, type TransactionOutcome } from "../transactions/log.ts";
 import { areEqual, CallFields } from "./call-fields.ts";
 import type { RecordedCall } from "./calls.ts";
-import { type Edn, type Notation, printEdn } from "./edn.ts";
-import { type HistoryError, isNil } from "./events.ts";
+import type { Edn, Notation } from "./edn.ts";
+import { isNil } from "./events.ts";
 
 const OUTCOMES: Readonly<Record<string, TransactionOutcome>> = { ok: "committed", fail: "aborted", info: "unknown" };
 
@@ -12,11 +12,8 @@ const OUTCOMES: Readonly<Record<string, TransactionOutcome>> = { ok: "committed"
  * Collects calls whose values are transactions into a transaction log. A transaction is a list of `[:r key value]`, and
  * `[:w key value]` or `[:append key value]`. The completion of a call has the values that were read.
  */
-export class TransactionCalls {
-  readonly flaws: HistoryError[];
+export class TransactionCalls extends CallFields {
   readonly log = new TransactionLog();
-  readonly #fields: CallFields;
-  readonly #notation: Notation;
   readonly #initial: string | number | null;
   #hasRegisters = false;
   /** The keys that committed transactions have written. */
@@ -26,10 +23,8 @@ export class TransactionCalls {
 
   /** @param initial the initial value of each register, or null if registers start empty */
   constructor(notation: Notation, initial: Edn | null) {
-    this.#notation = notation;
+    super(notation);
     this.#initial = initial === null ? null : this.#valueOf(initial);
-    this.#fields = new CallFields(notation);
-    this.flaws = this.#fields.flaws;
   }
 
   get isObserved(): boolean {
@@ -38,7 +33,7 @@ export class TransactionCalls {
 
   visit(call: RecordedCall): void {
     const { process, completion, invokedAt, returnedAt } = call;
-    const operations = operationsOf(call, this.#fields);
+    const operations = operationsOf(call, this);
     this.log.begin({ process, outcome: OUTCOMES[completion.type]!, invokedAt, returnedAt });
     for (const { kind, key, value } of operations) {
       if (kind === "write" && this.#isInitial(value)) this.log.reset(key);
@@ -59,7 +54,7 @@ export class TransactionCalls {
     }
     if (completion.type === "ok") this.#noteKeys(operations);
     if (this.#hasRegisters && this.log.hasLists)
-      this.#fields.reject(completion.line, "value", "expected registers or lists in a history, not both");
+      this.reject(completion.line, "value", "expected registers or lists in a history, not both");
   }
 
   #noteKeys(operations: readonly RecordedOperation[]): void {
@@ -83,7 +78,7 @@ export class TransactionCalls {
    * become text.
    */
   #valueOf(value: Edn): string | number {
-    return value.kind === "whole" && value.text.length < 10 ? Number(value.text) : printEdn(value, this.#notation);
+    return value.kind === "whole" && value.text.length < 10 ? Number(value.text) : this.print(value);
   }
 }
 
@@ -91,30 +86,25 @@ export class TransactionCalls {
  * Converts the transactions in a history into operations for the linearizability search, which treats the whole store
  * as a single object.
  */
-export class TransactionReader {
-  readonly flaws: HistoryError[];
-  readonly #fields: CallFields;
-  readonly #notation: Notation;
+export class TransactionReader extends CallFields {
   readonly #initial: string | null;
 
   constructor(notation: Notation, initial: Edn | null) {
-    this.#notation = notation;
-    this.#initial = initial === null ? null : printEdn(initial, notation);
-    this.#fields = new CallFields(notation);
-    this.flaws = this.#fields.flaws;
+    super(notation);
+    this.#initial = initial === null ? null : this.print(initial);
   }
 
   model(): SequentialModel<ReadonlyMap<string, string>, TransactionOp> {
-    return transactionModel(this.#initial, this.#notation === "edn" ? " " : ",");
+    return transactionModel(this.#initial, this.notation === "edn" ? " " : ",");
   }
 
   read(call: RecordedCall): TransactionOp | null {
-    const operations = operationsOf(call, this.#fields);
+    const operations = operationsOf(call, this);
     if (call.completion.type === "fail") return null;
     const isAnswered = call.completion.type === "ok";
     return operations.map(({ kind, key, value }) => {
       const isNothing = value.kind === "nil" || itemsOf(value)?.length === 0;
-      const text = kind !== "append" && isNothing ? null : printEdn(value, this.#notation);
+      const text = kind !== "append" && isNothing ? null : this.print(value);
       return { kind, key, value: kind === "read" && !isAnswered ? undefined : text };
     });
   }
@@ -136,7 +126,7 @@ function operationsOf(call: RecordedCall, fields: CallFields): readonly Recorded
   const hasResults = isCommitted && completion.value !== null;
   const { value, line } = hasResults ? completion : invocation;
   const wrong = (expected: string, found: Edn | null) => {
-    fields.reject(isCommitted ? completion.line : line, "value", `expected ${expected}, not ${fields.format(found)}`);
+    fields.rejectValue(isCommitted ? completion.line : line, expected, found);
     return [];
   };
   const store = fields.keyOf(call);
