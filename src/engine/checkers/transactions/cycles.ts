@@ -1,3 +1,4 @@
+import { type Digraph, strongComponents } from "../strong-components.ts";
 import { type Graph, ON, RW, RW_IN_TIME } from "./graph.ts";
 
 /**
@@ -58,49 +59,16 @@ function follow({ to, kind }: Graph, rule: CycleRule, place: number, edge: numbe
   return (place & 1) === 1 ? -1 : 2 * to[edge]! + 1;
 }
 
-/**
- * Returns the smallest strongly connected component with more than one place (Tarjan 1972), or null if there is none. A
- * place is a node plus a flag for whether the last edge was RW.
- */
+/** Returns the smallest strongly connected component of places that has a cycle, or null if there is none. */
 function smallestComponent(graph: Graph, rule: CycleRule): readonly number[] | null {
-  const { first, nodes, transactions } = graph;
-  const order = new Int32Array(2 * nodes);
-  const low = new Int32Array(2 * nodes);
-  const cursor = new Int32Array(2 * nodes);
-  const path: number[] = [];
-  const open: number[] = [];
-  let visited = 0;
-  let smallest: readonly number[] | null = null;
-  const enter = (place: number) => {
-    order[place] = low[place] = ++visited;
-    cursor[place] = first[place >>> 1]!;
-    path.push(place);
-    open.push(place);
+  const places: Digraph = {
+    nodes: 2 * graph.nodes,
+    firstEdge: (place) => graph.first[place >>> 1]!,
+    endOfEdges: (place) => graph.first[(place >>> 1) + 1]!,
+    targetOf: (place, edge) => follow(graph, rule, place, edge),
   };
-  for (let root = 0; root < transactions; root++) {
-    if (order[2 * root] === 0) enter(2 * root);
-    while (path.length > 0) {
-      const place = path[path.length - 1]!;
-      if (cursor[place]! < first[(place >>> 1) + 1]!) {
-        const next = follow(graph, rule, place, cursor[place]!++);
-        if (next < 0) continue;
-        if (order[next] === 0) enter(next);
-        // Skip places whose component is already complete. They have a negative `order`.
-        else if (order[next]! > 0 && order[next]! < low[place]!) low[place] = order[next]!;
-        continue;
-      }
-      path.pop();
-      const before = path[path.length - 1];
-      if (before !== undefined && low[place]! < low[before]!) low[before] = low[place]!;
-      if (low[place] !== order[place]) continue;
-      const from = open.lastIndexOf(place);
-      const size = open.length - from;
-      if (size > 1 && (smallest === null || size < smallest.length)) smallest = open.slice(from);
-      for (let i = from; i < open.length; i++) order[open[i]!] = -1;
-      open.length = from;
-    }
-  }
-  return smallest;
+  const components = strongComponents(places, (place) => place % 2 === 0 && place < 2 * graph.transactions);
+  return components.sort((a, b) => a.length - b.length)[0] ?? null;
 }
 
 /** Rotates a cycle so that it starts at the transaction that was answered first. */
