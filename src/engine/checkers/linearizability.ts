@@ -56,21 +56,17 @@ export function checkLinearizability<State, Op>(
       const search =
         partition instanceof LinearizabilitySearch
           ? partition
-          : new LinearizabilitySearch(
-              model as SequentialModel<unknown, unknown>,
-              indexPartition(model, calls, partition),
-              memory,
-            );
-      const stepsBefore = search.stepsTaken;
+          : new LinearizabilitySearch(model, indexPartition(model, calls, partition), memory);
+      const stepsBefore = search.steps;
       let progress = search.run(Math.min(turn, STEPS_PER_TIME_CHECK, stepsLeft));
       for (;;) {
-        const steps = search.stepsTaken - stepsBefore;
+        const steps = search.steps - stepsBefore;
         if (progress !== "running" || steps >= turn) break;
         if (steps >= stepsLeft) return { kind: "unknown", reason: `not decided within ${bounds.stepsMax} steps` };
         if (bounds.expired?.()) return { kind: "unknown", reason: "not decided within the time" };
         progress = search.run(Math.min(turn - steps, STEPS_PER_TIME_CHECK, stepsLeft - steps));
       }
-      stepsLeft -= search.stepsTaken - stepsBefore;
+      stepsLeft -= search.steps - stepsBefore;
       if (progress === "notLinearizable")
         return {
           kind: "notLinearizable",
@@ -93,14 +89,9 @@ export function checkLinearizability<State, Op>(
 function furthestOf<State, Op>(model: SequentialModel<State, Op>, search: LinearizabilitySearch): readonly number[] {
   const way = search.way();
   if (!search.lookedAhead) return way.choices;
-  const { problem } = search;
   search.release();
-  const blind = new LinearizabilitySearch(
-    model as SequentialModel<unknown, unknown>,
-    problem,
-    new MemoryBudget(MEMORY_EVIDENCE),
-    { ...SEARCH_OPTIONS, deadEndsEasy: Number.POSITIVE_INFINITY },
-  );
+  const options = { ...SEARCH_OPTIONS, deadEndsEasy: Number.POSITIVE_INFINITY };
+  const blind = new LinearizabilitySearch(model, search.problem, new MemoryBudget(MEMORY_EVIDENCE), options);
   blind.run(STEPS_EVIDENCE);
   const other = blind.way();
   return other.frontier > way.frontier ? other.choices : way.choices;

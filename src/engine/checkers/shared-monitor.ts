@@ -1,8 +1,7 @@
-import type { MachineTypes } from "../../../models/kernel/index.ts";
-import type { Concerns } from "../simulator/system.ts";
+import type { Draft, MachineTypes } from "../../../models/kernel/index.ts";
+import type { Concerns, Observer } from "../simulator/system.ts";
 import { joinCounts } from "./obligations.ts";
-import type { Monitor, MonitorContext } from "./property.ts";
-import { obligationsOf } from "./property.ts";
+import { type Monitor, type MonitorContext, obligationsOf } from "./property.ts";
 
 /** Returns a getter for a value that all monitors of a run share. The value is created on first use in each run. */
 export function sharedByRun<T extends MachineTypes, S>(
@@ -55,26 +54,10 @@ export class SharedMonitor<T extends MachineTypes> {
 }
 
 type Hook = (a?: unknown, b?: unknown, c?: unknown, d?: unknown) => void;
+type HookName = Exclude<keyof Observer<MachineTypes>, "concerns"> | "atEnd";
 
 /** The names of all event hooks of a monitor. Declared as a record so that a missing hook is a compile error. */
-const HOOKS: Record<
-  Exclude<
-    keyof Monitor<MachineTypes>,
-    | "concerns"
-    | "memory"
-    | "pending"
-    | "pendingBeforeProbes"
-    | "pendingWithAnswers"
-    | "exemptions"
-    | "mustRecover"
-    | "isWaiting"
-    | "remarks"
-    | "slowness"
-    | "doubts"
-    | "obligations"
-  >,
-  true
-> = {
+const HOOKS: Record<HookName, true> = {
   onBoot: true,
   onStep: true,
   onCrash: true,
@@ -87,7 +70,7 @@ const HOOKS: Record<
   onSync: true,
   atEnd: true,
 };
-const HOOK_NAMES = Object.keys(HOOKS) as (keyof typeof HOOKS)[];
+const HOOK_NAMES = Object.keys(HOOKS) as HookName[];
 
 /** Combines two monitors into one. Both receive every event that either of them subscribes to. */
 export function combineMonitors<T extends MachineTypes>(first: Monitor<T>, second: Monitor<T>): Monitor<T> {
@@ -99,7 +82,7 @@ export function combineMonitors<T extends MachineTypes>(first: Monitor<T>, secon
     );
     if (hook !== undefined) joined[name] = hook;
   }
-  const queries: Monitor<T> = {
+  const queries: Required<Omit<Monitor<T>, HookName | "concerns" | "memory" | "slowness" | "doubts">> = {
     pending: () => first.pending?.() ?? second.pending?.() ?? null,
     pendingBeforeProbes: () => first.pendingBeforeProbes?.() ?? second.pendingBeforeProbes?.() ?? null,
     pendingWithAnswers: () => first.pendingWithAnswers?.() ?? second.pendingWithAnswers?.() ?? null,
@@ -136,7 +119,7 @@ function inTurn(first: Hook | undefined, second: Hook | undefined): Hook | undef
 }
 
 function joinedConcerns<T extends MachineTypes>(first: Monitor<T>, second: Monitor<T>): Concerns {
-  const joined: { -readonly [K in keyof Concerns]: Concerns[K] } = {};
+  const joined: Draft<Concerns> = {};
   for (const [what, hook] of [
     ["changes", "onStep"],
     ["messages", "onSend"],

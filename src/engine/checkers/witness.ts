@@ -3,15 +3,6 @@ import { areEqualStates, type SequentialModel } from "./history.ts";
 /** Whether the witness (the order in which the system applied operations) explains the response to a call. */
 export type WitnessVerdict = { readonly kind: "explained" } | { readonly kind: "unexplained"; readonly reason: string };
 
-/** A call that was invoked and is still waiting for its response. */
-interface OpenCall {
-  /**
-   * The earliest position in the witness order at which the call can take effect: after all calls that were answered
-   * before its invocation.
-   */
-  readonly floor: number;
-}
-
 /** Says what is wrong with a response that fits none of the states in which its call may have taken effect. */
 type AnswerExplainer<State, Op> = (states: readonly State[], op: Op, isApplied: boolean) => string | null;
 
@@ -41,7 +32,11 @@ export class Witness<State, Op> {
   #base = 0;
   /** Maps the id of each open call that is already in the witness order to its position there. */
   readonly #places = new Map<string, number>();
-  readonly #open = new Map<string, OpenCall>();
+  /**
+   * Maps the id of each open call to its floor: the earliest position in the witness order at which it can take effect,
+   * after all calls that were answered before its invocation.
+   */
+  readonly #open = new Map<string, number>();
   /** The highest position in the witness order that any response has revealed to a client. */
   #observed = 0;
 
@@ -76,7 +71,7 @@ export class Witness<State, Op> {
   /** Records the invocation of a call. */
   invoke(id: string): void {
     if (this.#open.size === 0) this.#forget();
-    this.#open.set(id, { floor: this.#observed });
+    this.#open.set(id, this.#observed);
   }
 
   /** Records that the client has stopped waiting for the response to a call. */
@@ -87,12 +82,12 @@ export class Witness<State, Op> {
 
   /** Records the response to a call, and checks whether the witness order explains it. `op` includes the response. */
   answer(id: string, op: Op): WitnessVerdict {
-    const open = this.#open.get(id);
+    const floor = this.#open.get(id);
     const place = this.#places.get(id);
     this.abandon(id);
-    if (open === undefined) return { kind: "unexplained", reason: "it was answered before it was asked" };
-    if (place !== undefined) return this.#answerInPlace(op, open, place);
-    for (let position = open.floor; position <= this.length; position++) {
+    if (floor === undefined) return { kind: "unexplained", reason: "it was answered before it was asked" };
+    if (place !== undefined) return this.#answerInPlace(op, floor, place);
+    for (let position = floor; position <= this.length; position++) {
       const state = this.#stateAt(position);
       const after = this.#model.step(state, op);
       if (after === undefined || !areEqualStates(this.#model, after, state)) continue;
@@ -100,12 +95,12 @@ export class Witness<State, Op> {
       return EXPLAINED;
     }
     const what =
-      this.#explain(this.#states.slice(open.floor - this.#base), op, false) ??
-      `it did not take effect, and the state gave no such answer from ${this.#describe(open.floor)} to ${this.#describe(this.length)}`;
+      this.#explain(this.#states.slice(floor - this.#base), op, false) ??
+      `it did not take effect, and the state gave no such answer from ${this.#describe(floor)} to ${this.#describe(this.length)}`;
     return { kind: "unexplained", reason: what };
   }
 
-  #answerInPlace(op: Op, { floor }: OpenCall, place: number): WitnessVerdict {
+  #answerInPlace(op: Op, floor: number, place: number): WitnessVerdict {
     if (place < floor)
       return { kind: "unexplained", reason: `it took effect before something that was known when it was asked` };
     const after = this.#model.step(this.#stateAt(place), op);

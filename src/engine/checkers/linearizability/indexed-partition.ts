@@ -96,23 +96,30 @@ export function indexPartition<State, Op>(
   const { ops, opOfEvent, opEffects } = numberOps(model, calls, events);
   const sizes = sizesOf(events, rankOfEvent, opOfEvent, opEffects);
   const strays = events.length - 2 * ranks;
-  const callOf = new Int32Array(ranks);
-  const opOf = new Int32Array(ranks);
-  const slotOf = new Int32Array(ranks);
-  const updates = new Int32Array(sizes.updates);
-  const updateStart = new Int32Array(ranks + 1);
-  const twins = new Int32Array(sizes.updates);
-  const reads = new Int32Array(sizes.reads);
-  const readStart = new Int32Array(ranks + 1);
-  const invokedBefore = new Int32Array(ranks);
-  const invokedBeforeReturn = new Int32Array(ranks);
-  const strayCallOf = new Int32Array(strays);
-  const strayOpOf = new Int32Array(strays);
-  const strayTwins = new Int32Array(strays);
-  const straysAt = new Int32Array(ranks + 1);
-
-  const totals = new Int32Array(ranks);
-  const modifiersAt = new Int32Array(ranks + 1);
+  const problem = {
+    key,
+    ranks,
+    slots: 0,
+    ops,
+    opEffects,
+    callOf: new Int32Array(ranks),
+    opOf: new Int32Array(ranks),
+    slotOf: new Int32Array(ranks),
+    updates: new Int32Array(sizes.updates),
+    updateStart: new Int32Array(ranks + 1),
+    twins: new Int32Array(sizes.updates),
+    reads: new Int32Array(sizes.reads),
+    readStart: new Int32Array(ranks + 1),
+    invokedBefore: new Int32Array(ranks),
+    invokedBeforeReturn: new Int32Array(ranks),
+    strayCallOf: new Int32Array(strays),
+    strayOpOf: new Int32Array(strays),
+    strayTwins: new Int32Array(strays),
+    straysAt: new Int32Array(ranks + 1),
+    totals: new Int32Array(ranks),
+    modifiersAt: new Int32Array(ranks + 1),
+  };
+  const { opOf, slotOf } = problem;
 
   const openUpdates: number[] = [];
   const openReads: number[] = [];
@@ -120,7 +127,6 @@ export function indexPartition<State, Op>(
   const twinPlace = new Int32Array(ops.length);
   const twinRank = new Int32Array(ops.length).fill(-1);
   const strayOfOp = new Int32Array(ops.length).fill(-1);
-  let slots = 0;
   let rank = 0;
   let invoked = 0;
   let stray = 0;
@@ -134,70 +140,48 @@ export function indexPartition<State, Op>(
       const callRank = rankOfEvent[i]!;
       if (callRank < 0) {
         if (opEffects[op]! < OVERWRITES) modifyingStrays++;
-        strayCallOf[stray] = event;
-        strayOpOf[stray] = op;
-        strayTwins[stray] = strayOfOp[op]!;
+        problem.strayCallOf[stray] = event;
+        problem.strayOpOf[stray] = op;
+        problem.strayTwins[stray] = strayOfOp[op]!;
         strayOfOp[op] = stray++;
       } else {
-        callOf[callRank] = event;
+        problem.callOf[callRank] = event;
         opOf[callRank] = op;
-        slotOf[callRank] = freeSlots.pop() ?? slots++;
-        invokedBefore[callRank] = invoked;
+        slotOf[callRank] = freeSlots.pop() ?? problem.slots++;
+        problem.invokedBefore[callRank] = invoked;
         if (opEffects[op] === READS) openReads.push(callRank);
         else insertSorted(openUpdates, callRank);
       }
       invoked++;
       continue;
     }
-    updateStart[rank] = updatesEnd;
-    readStart[rank] = readsEnd;
-    straysAt[rank] = stray;
-    invokedBeforeReturn[rank] = invoked;
+    problem.updateStart[rank] = updatesEnd;
+    problem.readStart[rank] = readsEnd;
+    problem.straysAt[rank] = stray;
+    problem.invokedBeforeReturn[rank] = invoked;
     let total = 0;
     let modifiers = modifyingStrays;
     for (const open of openUpdates) {
       const op = opOf[open]!;
       if (opEffects[op]! >= TOTAL && slotOf[open]! < INLINE_BITS) total |= 1 << slotOf[open]!;
       if (opEffects[op]! < OVERWRITES) modifiers++;
-      twins[updatesEnd] = twinRank[op] === rank ? twinPlace[op]! : -1;
+      problem.twins[updatesEnd] = twinRank[op] === rank ? twinPlace[op]! : -1;
       twinRank[op] = rank;
       twinPlace[op] = updatesEnd;
-      updates[updatesEnd++] = open;
+      problem.updates[updatesEnd++] = open;
     }
-    totals[rank] = total;
-    modifiersAt[rank] = modifiers;
-    for (const open of openReads) reads[readsEnd++] = open;
+    problem.totals[rank] = total;
+    problem.modifiersAt[rank] = modifiers;
+    for (const open of openReads) problem.reads[readsEnd++] = open;
     if (opEffects[opOf[rank]!] === READS) openReads.splice(openReads.indexOf(rank), 1);
     else openUpdates.shift();
     freeSlots.push(slotOf[rank]!);
     rank++;
   }
-  updateStart[ranks] = updatesEnd;
-  readStart[ranks] = readsEnd;
-  straysAt[ranks] = stray;
-  return {
-    key,
-    ranks,
-    callOf,
-    opOf,
-    slotOf,
-    slots,
-    updates,
-    updateStart,
-    twins,
-    reads,
-    readStart,
-    invokedBefore,
-    invokedBeforeReturn,
-    strayCallOf,
-    strayOpOf,
-    strayTwins,
-    straysAt,
-    totals,
-    modifiersAt,
-    ops,
-    opEffects,
-  };
+  problem.updateStart[ranks] = updatesEnd;
+  problem.readStart[ranks] = readsEnd;
+  problem.straysAt[ranks] = stray;
+  return problem;
 }
 
 /** Numbers the operations. Equal ones have the same number. */

@@ -1,3 +1,4 @@
+import { countUpTo } from "../../simulator/collections.ts";
 import type { SequentialModel } from "../history.ts";
 import type { BitSets } from "./bit-sets.ts";
 import { type IndexedPartition, OVERWRITES, READS } from "./indexed-partition.ts";
@@ -132,15 +133,8 @@ export class Lookahead {
 
   /** How many calls were answered before this one was invoked. */
   private answersBefore(rank: number): number {
-    const { ranks, invokedBefore, invokedBeforeReturn } = this.problem;
-    let low = 0;
-    let high = ranks;
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if (invokedBeforeReturn[middle]! <= invokedBefore[rank]!) low = middle + 1;
-      else high = middle;
-    }
-    return low;
+    const { invokedBefore, invokedBeforeReturn } = this.problem;
+    return countUpTo(invokedBeforeReturn, invokedBefore[rank]!, Number);
   }
 
   /**

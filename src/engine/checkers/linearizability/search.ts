@@ -160,7 +160,8 @@ export class LinearizabilitySearch {
    */
   private bestDepth = -1;
   private shared = 0;
-  private steps = 0;
+  /** The number of model steps so far, including those answered from the cache. */
+  steps = 0;
   private wideBytes = 0;
   /**
    * The outputs of {@link settle}, which applies all possible reads after a call has taken effect: the first call in
@@ -187,11 +188,6 @@ export class LinearizabilitySearch {
     this.strays = new BitSets(problem.strayCallOf.length, narrow);
     this.visited = new VisitedSet(memory, this.windows, this.strays, problem.ranks * 2);
     this.stack = new Int32Array(FRAME * 64);
-  }
-
-  /** The number of model steps so far, including those answered from the cache. */
-  get stepsTaken(): number {
-    return this.steps;
   }
 
   /**

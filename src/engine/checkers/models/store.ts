@@ -287,34 +287,24 @@ function revokeLease(state: StoreModelState, id: number): { state: StoreModelSta
 /** Returns the state with `kvs` as its content. Advances to the next revision if the content changed. */
 function withKvs(state: StoreModelState, kvs: OrderedMap<KeyValue>): StoreModelState {
   if (kvs === state.kvs) return state;
-  const revision = state.revision + 1;
-  const { changesSum, changesSumOther } = sumsAfter(state, kvs);
-  return {
-    revision,
-    compactRevision: state.compactRevision,
-    kvs,
-    history: append(state.history, kvs),
-    leases: state.leases,
-    changesSum,
-    changesSumOther,
-    leasesSum: state.leasesSum,
-  };
-}
-
-/** Returns the two checksums of all changes, updated with the revision that changes the content to `after`. */
-function sumsAfter(
-  { kvs, changesSum, changesSumOther }: StoreModelState,
-  after: OrderedMap<KeyValue>,
-): { changesSum: number; changesSumOther: number } {
-  let sum = Math.imul(changesSum, 0x9e3779b1) + 1;
-  let other = Math.imul(changesSumOther, 0x85ebca6b) + 1;
-  mapDifference(kvs, after, (key, _before, kv) => {
+  let sum = Math.imul(state.changesSum, 0x9e3779b1) + 1;
+  let other = Math.imul(state.changesSumOther, 0x85ebca6b) + 1;
+  mapDifference(state.kvs, kvs, (key, _before, kv) => {
     const change = hashText(hashText(0, key), kv === undefined ? "" : kv.value);
     const kind = kv === undefined ? -1 : kv.lease;
     sum = Math.imul(sum ^ change, 0xc2b2ae35) + kind;
     other = Math.imul(other + change, 0x27d4eb2f) ^ kind;
   });
-  return { changesSum: sum | 0, changesSumOther: other | 0 };
+  return {
+    revision: state.revision + 1,
+    compactRevision: state.compactRevision,
+    kvs,
+    history: append(state.history, kvs),
+    leases: state.leases,
+    changesSum: sum | 0,
+    changesSumOther: other | 0,
+    leasesSum: state.leasesSum,
+  };
 }
 
 function hashText(start: number, text: string): number {
