@@ -1,7 +1,7 @@
 import { TcpConnections } from "../simulator/tcp.ts";
 import { type MemoryMeter, Pool } from "./pool.ts";
 import type { Message, Outcome, Stimulus } from "./processes.ts";
-import { inboxColumn, type StateSpace } from "./state-space.ts";
+import type { StateSpace } from "./state-space.ts";
 import type { Track } from "./tracks.ts";
 
 /** The TCP connections that are open. After the faults none can break, so the check of liveness forgets them. */
@@ -23,11 +23,8 @@ export class Connections implements Track {
     this.#tcp = new TcpConnections(count, {
       isListening: (process) =>
         this.#move.isInitial || this.#move.space.localOf(this.#move.next, process).state !== null,
-      hasReset: (from, to) => {
-        const { space, next } = this.#move;
-        const { messages } = space.rules.inboxes.pools[to]!.items[next[inboxColumn(to)]!]!;
-        return messages.some((one) => one.from === from && one.isReset);
-      },
+      hasReset: (from, to) =>
+        this.#move.space.inboxOf(this.#move.next, to).messages.some((one) => one.from === from && one.isReset),
       sendReset: (from, to) => this.#send(to, [this.#move.space.rules.processes.reset(from, to)]),
     });
     for (let process = 0; process < count; process++)

@@ -90,8 +90,7 @@ export class Deviations implements Track {
       isolated = isolated.includes(process) ? without(isolated, process) : [...isolated, process].sort((a, b) => a - b);
     for (const { messages } of outcome.batches) ready = [...ready, ...messages];
     const { inboxes } = space.rules;
-    const isInFlight = (one: Message) =>
-      inboxes.pools[one.process]!.items[next[inboxColumn(one.process)]!]!.messages.includes(one);
+    const isInFlight = (one: Message) => space.inboxOf(next, one.process).messages.includes(one);
     const isCutOff = ({ from, process: to }: Message) =>
       from !== to && (isolated.includes(from) || isolated.includes(to));
     const isMissed = (one: Message) =>
@@ -101,9 +100,7 @@ export class Deviations implements Track {
       if (isCutOff(one) || (isMissed(one) && !this.#isWithin(space, used + 1))) lose(space, next, one);
     ready = ready.filter((one) => !isCutOff(one) && !isMissed(one) && isInFlight(one));
     held = held.filter(isInFlight).sort((a, b) => a.process - b.process || a.id - b.id);
-    const first = ready.find((one) =>
-      inboxes.deliveriesOf(one.process, next[inboxColumn(one.process)]!).messages.includes(one),
-    );
+    const first = ready.find((one) => space.deliveriesOf(next, one.process).messages.includes(one));
     return this.#idOf({ used, ready, first, held, isolated });
   }
 
@@ -131,11 +128,11 @@ function costOf({ rules }: StateSpace, row: Int32Array, { first, held }: Order, 
 }
 
 /** Takes a message out of the network, so that states which differ only in their lost messages are equal. */
-function lose({ rules: { inboxes } }: StateSpace, row: Int32Array, message: Message): void {
+function lose(space: StateSpace, row: Int32Array, message: Message): void {
   const { process } = message;
-  const { messages } = inboxes.pools[process]!.items[row[inboxColumn(process)]!]!;
+  const { messages } = space.inboxOf(row, process);
   const at = messages.lastIndexOf(message);
-  if (at >= 0) row[inboxColumn(process)] = inboxes.of(process, messages.toSpliced(at, 1)).id;
+  if (at >= 0) row[inboxColumn(process)] = space.rules.inboxes.of(process, messages.toSpliced(at, 1)).id;
 }
 
 /** Returns a list without the first occurrence of an item. */

@@ -373,7 +373,7 @@ class Attempt<Op> {
       throw new SearchRestart({ isTimed: true, usesSymmetry: false });
     const id = property === EXCEPTION ? this.#options.properties[0]!.id : property;
     const reason = `it fails in a state that the simulator does not confirm, probably because of time (${explanation})`;
-    if (!this.#judge.unjudged.has(id)) this.#judge.unjudged.set(id, reason);
+    this.#judge.unjudged.getOrInsert(id, reason);
   }
 
   /** A run shows that the system converges from a state only if it has reached that state, and has a verdict. */
@@ -395,11 +395,8 @@ class Attempt<Op> {
     }
     if (this.#options.mayExceedDuplicates) throw new SearchRestart({ hasAllDuplicates: false });
     const id = this.#ids[local.process]!;
-    const part =
-      growingField(
-        id,
-        locals.map((one) => ({ local: one, messages: [] })),
-      )?.field ?? `the state of ${id}`;
+    const stages = locals.map((one) => ({ local: one, messages: [] }));
+    const part = growingField(id, stages)?.field ?? `the state of ${id}`;
     throw new SearchStop("endless", `${part} changes with each duplicate of a message`);
   }
 

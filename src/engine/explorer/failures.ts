@@ -49,18 +49,13 @@ export class Failures implements Track {
   /** Returns each choice of the processes that stay down if the faults end in a state, from none upwards. */
   endingsOf(space: StateSpace, row: Int32Array): readonly FailureState[] {
     const down = this.#downIn(space, row);
-    const key = JSON.stringify(down);
-    if (!this.#endings.has(key)) {
+    return this.#endings.getOrInsertComputed(JSON.stringify(down), () => {
       const choices: (readonly ProcessId[])[] = [[]];
       for (const id of down.filter((one) => this.#rules.restarts(one)))
         for (const lost of [...choices])
           if (this.#rules.mayLose(id, { down, failed: [], lost })) choices.push([...lost, id]);
-      this.#endings.set(
-        key,
-        choices.map((lost) => this.#pooled([], lost)),
-      );
-    }
-    return this.#endings.get(key)!;
+      return choices.map((lost) => this.#pooled([], lost));
+    });
   }
 
   stateIn(row: Int32Array): FailureState {

@@ -59,14 +59,10 @@ export class Folds {
   #compute(folded: Folded, { id, before, after }: Change): number {
     if (folded.candidate !== null) return folded.id;
     let candidate: CandidateViolation | null = null;
-    const value = this.#fold.next(
-      folded.value,
-      before === null ? null : before.value,
-      after.value,
-      (property, explanation) => {
-        candidate ??= { property, explanation };
-      },
-    );
+    const previous = before === null ? null : before.value;
+    const value = this.#fold.next(folded.value, previous, after.value, (property, explanation) => {
+      candidate ??= { property, explanation };
+    });
     const next = candidate === null && value === folded.value ? folded.id : this.#idOf(value, candidate);
     folded.next.set(id, next);
     this.#meter.bytes += ENTRY_BYTES;
@@ -79,13 +75,10 @@ export class Folds {
   }
 
   #viewOf(state: Pooled): Pooled {
-    let view = this.#viewOfState.get(state);
-    if (view === undefined) {
+    return this.#viewOfState.getOrInsertComputed(state, () => {
       const value = this.#fold.view(state.value);
-      view = this.#views.get(this.#encoder.encode(value), (id) => ({ id, value }));
-      this.#viewOfState.set(state, view);
       this.#meter.bytes += ENTRY_BYTES;
-    }
-    return view;
+      return this.#views.get(this.#encoder.encode(value), (id) => ({ id, value }));
+    });
   }
 }

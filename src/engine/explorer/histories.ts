@@ -2,6 +2,7 @@
 import type { ProcessId } from "../../../models/kernel/index.ts";
 import { type MemoryMeter, Pool } from "./pool.ts";
 import type { Outcome, Stimulus } from "./processes.ts";
+import type { Move } from "./state-space.ts";
 import type { HistoryEvent } from "./types.ts";
 
 /** The part of a step that clients see. */
@@ -32,6 +33,11 @@ export class Histories {
     this.#ids = ids;
     this.pool = new Pool(meter);
     this.pool.get("", (id) => ({ id, last: null, steps: [], open: [], isChecked: false }));
+  }
+
+  /** Returns the history within a step, after the first `count` of its replies. */
+  within(before: History, { stimulus, outcome }: Omit<Move, "local">, count: number): History {
+    return this.after(before, { stimulus, replies: outcome.replies.slice(0, count), wasDown: false, isDown: false });
   }
 
   /** Returns the history after a step. */

@@ -88,8 +88,7 @@ export class Inboxes {
     return inbox.losses;
   }
 
-  deliveriesOf(process: number, id: number): Deliveries {
-    const inbox = this.pools[process]!.items[id]!;
+  deliveriesOf(inbox: Inbox): Deliveries {
     inbox.deliveries ??= this.#computeDeliveries(inbox);
     return inbox.deliveries;
   }

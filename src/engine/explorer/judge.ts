@@ -1,7 +1,6 @@
 import type { Effect, MachineTypes } from "../../../models/kernel/index.ts";
 import { joinCounts, type ObligationCounts } from "../checkers/obligations.ts";
-import type { Monitor, Property } from "../checkers/property.ts";
-import { obligationsOf } from "../checkers/property.ts";
+import { type Monitor, obligationsOf, type Property } from "../checkers/property.ts";
 import type { ProcessSpec, ProcessView } from "../simulator/system.ts";
 import { recoveredOf } from "./disks.ts";
 import { UnknownNumber } from "./encoding.ts";
@@ -9,7 +8,7 @@ import type { History } from "./histories.ts";
 import { Memories } from "./memories.ts";
 import type { MemoryMeter } from "./pool.ts";
 import { isStep } from "./processes.ts";
-import { COLUMN, localColumn, type StateSpace } from "./state-space.ts";
+import { localColumn, type StateSpace } from "./state-space.ts";
 import type { Transition } from "./tracks.ts";
 import { type Exploration, type HistoryView, SearchRestart } from "./types.ts";
 
@@ -50,16 +49,9 @@ class View implements ProcessView<MachineTypes> {
   readonly disk = { durable: null as unknown, recovered: null as unknown };
   readonly #onRead: (field: string) => void;
 
-  constructor(
-    { id, host, config, machine }: ProcessSpec<MachineTypes>,
-    index: number,
-    onRead: (field: string) => void,
-  ) {
-    this.id = id;
+  constructor(spec: ProcessSpec<MachineTypes>, index: number, onRead: (field: string) => void) {
+    ({ id: this.id, host: this.host, config: this.config, machine: this.machine } = spec);
     this.index = index;
-    this.host = host;
-    this.config = config;
-    this.machine = machine;
     this.#onRead = onRead;
   }
 
@@ -83,7 +75,6 @@ type CallListener = (call: never) => void;
 
 export interface Watched {
   readonly id: string;
-  readonly recurs: boolean;
   readonly property: Property<MachineTypes>;
   readonly monitor: Monitor<MachineTypes>;
   readonly callListeners: readonly CallListener[];
@@ -108,8 +99,7 @@ export class Judge {
   readonly #shown: Int32Array;
   #upCount = 0;
   #ofStates: readonly Watched[];
-  readonly #watchAgain: (id: string) => readonly Watched[];
-  readonly #giveUp: (reason: string) => void;
+  readonly #properties: readonly Property<MachineTypes>[];
   readonly #ofHistory: readonly Watched[];
   readonly #liveness: readonly Watched[];
   readonly #withMemory: readonly Watched[];
@@ -127,44 +117,35 @@ export class Judge {
     properties: readonly Property<MachineTypes>[],
     exploration: Exploration,
   ) {
-    const giveUp = (reason: string) => {
-      if (!this.unjudged.has(this.#current)) this.unjudged.set(this.#current, reason);
-    };
+    this.#properties = properties;
     this.#views = specs.map(
-      (spec, index) => new View(spec, index, (field) => giveUp(`it reads the field ${field} of a process`)),
+      (spec, index) => new View(spec, index, (field) => this.#giveUp(`it reads the field ${field} of a process`)),
     );
     this.#shown = new Int32Array(specs.length).fill(-1);
     exploration.provideHistory(this.#views, () => {
       this.#isHistoryRead = true;
       return this.#history ?? { steps: [], unitMs: 1, onTimeRead: this.#onTimeRead };
     });
-    const watch = (wanted: (property: Property<MachineTypes>) => boolean) =>
-      properties.filter(wanted).flatMap((property): readonly Watched[] => {
-        const callListeners: CallListener[] = [];
-        const monitor = this.#monitorOf(property, giveUp, callListeners);
-        if (hasSupportedHooks(monitor, property))
-          return [{ id: property.id, recurs: property.recurs === true, property, monitor, callListeners }];
-        if (property.kind !== "sometimes") this.unjudged.set(property.id, OBSERVES_EVENTS);
-        return [];
-      });
     this.copy = exploration.copy ?? ((memory) => structuredClone(memory));
-    this.#giveUp = giveUp;
-    this.#watchAgain = (wanted) => watch(({ id, dependsOn }) => id === wanted && dependsOn !== "memory");
-    this.#ofStates = watch(({ dependsOn, kind }) => dependsOn === "state" && kind !== "eventually");
-    this.#liveness = watch(({ dependsOn, kind }) => dependsOn !== undefined && kind === "eventually");
-    this.#ofHistory = watch(({ dependsOn, kind }) => dependsOn === "history" && kind !== "eventually");
+    this.#ofStates = this.#watch(({ dependsOn, kind }) => dependsOn === "state" && kind !== "eventually");
+    this.#liveness = this.#watch(({ dependsOn, kind }) => dependsOn !== undefined && kind === "eventually");
+    this.#ofHistory = this.#watch(({ dependsOn, kind }) => dependsOn === "history" && kind !== "eventually");
     this.#withMemory = [
-      ...watch(({ dependsOn, kind }) => dependsOn === "memory" && kind !== "eventually"),
+      ...this.#watch(({ dependsOn, kind }) => dependsOn === "memory" && kind !== "eventually"),
       ...this.#liveness.filter(({ property }) => property.dependsOn === "memory"),
     ].filter(({ monitor }) => STEP_HOOKS.some((hook) => hook in monitor));
     this.#isInScope = exploration.isInScope;
-    this.recurring = this.#liveness.filter(({ recurs }) => recurs).map(({ id }) => id);
+    this.recurring = this.#liveness.filter(({ property }) => property.recurs === true).map(({ id }) => id);
     this.#ofStates = this.#ofStates.filter(({ monitor }) => monitor.onBoot !== undefined);
     this.hasConditions = this.#ofStates.length + this.#ofHistory.length > 0;
     this.awaited = this.#liveness.map(({ id }) => id);
     for (const { id, dependsOn, kind } of properties)
       if (dependsOn === undefined && kind !== "sometimes") this.unjudged.set(id, "its monitor has a memory of its own");
   }
+
+  readonly #giveUp = (reason: string): void => {
+    this.unjudged.getOrInsert(this.#current, reason);
+  };
 
   readonly #onTimeRead = (): void => {
     // Checkers of whole histories copy the times, but use only the order of calls.
@@ -211,18 +192,12 @@ export class Judge {
     const { histories, processes } = space.rules;
     const { replies, effects, crash, stepped } = outcome;
     const view = this.#views[local.process]!;
-    let shown = historyOf(space, row);
+    let shown = space.historyOf(row);
     const showHistory = (history: History | null) => {
       shown = history;
       this.#history = history && { steps: history.steps, unitMs: 1, onTimeRead: this.#onTimeRead };
     };
-    const afterReplies = (count: number) =>
-      histories?.after(historyOf(space, row)!, {
-        stimulus,
-        replies: replies.slice(0, count),
-        wasDown: false,
-        isDown: false,
-      }) ?? null;
+    const afterReplies = (count: number) => histories?.within(space.historyOf(row)!, transition, count) ?? null;
     const endCall = (history: History | null) => {
       if (history === shown) return;
       showHistory(history);
@@ -235,19 +210,16 @@ export class Judge {
       this.#showRunning(local.process, stepped!.value).effects = effects;
       showHistory(afterReplies(0));
       if (local.state === null) monitor.onBoot?.(view);
-      else
-        monitor.onStep?.(
-          view,
-          local.state.value,
-          view.state,
-          Object.assign(processes.inputOf(stimulus, null), this.#clock),
-        );
+      else {
+        const input = Object.assign(processes.inputOf(stimulus, null), this.#clock);
+        monitor.onStep?.(view, local.state.value, view.state, input);
+      }
       for (const effect of effects.slice(0, crash?.afterEffects))
         if (effect.kind === "send") monitor.onSend?.(view, effect.to, effect.message);
       for (let count = 1; count <= replies.length; count++) endCall(afterReplies(count));
     }
     this.#show(space, next);
-    endCall(historyOf(space, next));
+    endCall(space.historyOf(next));
     if (crash !== null) monitor.onCrash?.(view);
     if (histories === null && this.#isHistoryRead) throw new SearchRestart({ hasHistory: true });
     return this.#candidate;
@@ -266,21 +238,27 @@ export class Judge {
   /** Looks for a `sometimes` property again, because the simulator has not reached it on the same path. */
   forgetReach(id: string): void {
     this.reached.delete(id);
-    this.#ofStates = [...this.#ofStates, ...this.#watchAgain(id)];
+    this.#ofStates = [...this.#ofStates, ...this.#watch((one) => one.id === id && one.dependsOn !== "memory")];
   }
 
-  #monitorOf(
-    { id, kind, monitor }: Property<MachineTypes>,
-    giveUp: (reason: string) => void,
-    callListeners: CallListener[],
-  ): Monitor<MachineTypes> {
+  #watch(isWanted: (property: Property<MachineTypes>) => boolean): readonly Watched[] {
+    return this.#properties.filter(isWanted).flatMap((property) => {
+      const callListeners: CallListener[] = [];
+      const monitor = this.#monitorOf(property, callListeners);
+      if (hasSupportedHooks(monitor, property)) return { id: property.id, property, monitor, callListeners };
+      if (property.kind !== "sometimes") this.unjudged.set(property.id, OBSERVES_EVENTS);
+      return [];
+    });
+  }
+
+  #monitorOf({ id, kind, monitor }: Property<MachineTypes>, callListeners: CallListener[]): Monitor<MachineTypes> {
     return monitor({
       propertyId: id,
       processes: this.#views,
       isExhaustive: true,
       watchCalls: (listener) => void callListeners.push(listener),
       now: () => {
-        giveUp("it reads the time");
+        this.#giveUp("it reads the time");
         return 0;
       },
       violate: (explanation) => {
@@ -293,13 +271,13 @@ export class Judge {
         }
         this.reached.add(id);
       },
-      undecided: giveUp,
+      undecided: this.#giveUp,
     });
   }
 
   /** Returns the first safety property that does not hold in a state, or null. */
   check(space: StateSpace, row: Int32Array): CandidateViolation | null {
-    const history = historyOf(space, row);
+    const history = space.historyOf(row);
     // A run evaluates conditions after steps and when calls end, so without requests some process is always up.
     const isEvaluated = this.#show(space, row) || space.rules.bounds.requests > 0;
     this.#candidate = null;
@@ -327,14 +305,14 @@ export class Judge {
    * @param recurring the id of the only property to evaluate. By default, all that are not {@link recurring} are
    */
   pending(space: StateSpace, row: Int32Array, recurring?: string): CandidateViolation | null {
-    const history = historyOf(space, row);
+    const history = space.historyOf(row);
     if (!this.#show(space, row)) return null;
     let found: CandidateViolation | null = null;
     for (let i = 0; i < (history === null ? 1 : UNITS_MS.length); i++) {
       this.#history = history && { steps: history.steps, unitMs: UNITS_MS[i]!, onTimeRead: this.#onTimeRead };
       for (const watched of this.#liveness) {
-        const { id, recurs, monitor } = watched;
-        if (recurring === undefined ? recurs : id !== recurring) continue;
+        const { id, property, monitor } = watched;
+        if (recurring === undefined ? property.recurs === true : id !== recurring) continue;
         const memories = this.#memories.get(watched);
         memories?.restore(row);
         found ??= memories?.candidateIn(row) ?? null;
@@ -349,11 +327,8 @@ export class Judge {
 
   /** Returns the obligations of the properties after all the states so far. */
   obligations(): ObligationCounts | undefined {
-    return joinCounts(
-      [...new Set([...this.#ofStates, ...this.#liveness, ...this.#withMemory])].map(({ monitor }) =>
-        obligationsOf(monitor),
-      ),
-    );
+    const watched = new Set([...this.#ofStates, ...this.#liveness, ...this.#withMemory]);
+    return joinCounts(watched.values().map(({ monitor }) => obligationsOf(monitor)));
   }
 
   /** Sets the views to a state, and returns whether any process is up. */
@@ -399,8 +374,4 @@ function hasSupportedHooks(
   return dependsOn === "history"
     ? hasOnly("atEnd")
     : hasOnly("onStep", "onBoot") && onStep === onBoot && !onStep?.length;
-}
-
-function historyOf({ rules }: StateSpace, row: Int32Array): History | null {
-  return rules.histories === null ? null : rules.histories.pool.items[row[COLUMN.history]!]!;
 }

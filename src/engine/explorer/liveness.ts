@@ -252,37 +252,33 @@ class FairSearch {
   }
 
   /**
-   * Returns the state in which the disturbances end. Each timer has any part of its duration left.
+   * Writes into `start` the state in which the disturbances end. Each timer has any part of its duration left.
    *
    * @param kept the messages that are not lost, if messages can be
    */
-  #startOf(row: Int32Array, kept: readonly Message[], start: Int32Array): Int32Array {
+  #startOf(row: Int32Array, kept: readonly Message[], start: Int32Array): void {
     const space = this.#space;
-    const { inboxes, allowed } = this.#setting.safety.space.rules;
+    const disturbed = this.#setting.safety.space;
+    const mayLose = disturbed.rules.allowed.loss !== undefined;
+    const isOwn = ({ from, process }: Message) => from === process;
     start.fill(0);
     start[COLUMN.history] = row[COLUMN.history]!;
     for (const { column, outlastsFaults } of space.rules.tracks) if (outlastsFaults) start[column] = row[column]!;
     for (let process = 0; process < space.count; process++) {
-      const id = row[inboxColumn(process)]!;
+      const { id, messages } = disturbed.inboxOf(row, process);
       const left = this.#leftOf[process]!;
-      left[id] ??= space.rules.inboxes.of(
-        process,
-        inboxes.pools[process]!.items[id]!.messages.filter(
-          ({ from }) => from === process || allowed.loss === undefined,
-        ),
-      ).id;
+      left[id] ??= space.rules.inboxes.of(process, mayLose ? messages.filter(isOwn) : messages).id;
       start[localColumn(process)] = row[localColumn(process)]!;
       start[inboxColumn(process)] = left[id];
     }
     for (const message of kept) {
       const { process } = message;
-      const { messages } = space.rules.inboxes.pools[process]!.items[start[inboxColumn(process)]!]!;
+      const { messages } = space.inboxOf(start, process);
       start[inboxColumn(process)] = space.rules.inboxes.of(process, [...messages, message]).id;
     }
     const { zones } = space.rules;
     if (zones !== null)
       start[COLUMN.zone] = zones.starting(space.deadlinesOf(start).map((one) => ({ ...one, minUs: 0 }))).id;
-    return start;
   }
 
   /** Explores all that follows from a new start. Returns null to go on with the next one. */
@@ -373,12 +369,8 @@ class FairSearch {
     for (const id of judge.recurring) {
       // Such a property is violated only by a cycle in all of whose states it is pending.
       const open = new Set(components.flat().filter((node) => judge.pending(this.#space, rowOf(node), id) !== null));
-      result ??= this.#tryComponents(
-        region,
-        cyclicComponents(region, (node) => open.has(node)),
-        ends,
-        id,
-      );
+      const cycles = cyclicComponents(region, (node) => open.has(node));
+      result ??= this.#tryComponents(region, cycles, ends, id);
     }
     return result;
   }
@@ -442,9 +434,7 @@ class FairSearch {
   #tasksIn(row: Int32Array): readonly string[] {
     return this.#setting.ids.flatMap((_, process) => [
       ...this.#space.localOf(row, process).timers.map(({ name }) => `${process} ${name}`),
-      ...this.#space.rules.inboxes.pools[process]!.items[row[inboxColumn(process)]!]!.messages.map(
-        ({ from }) => `${from}>${process}`,
-      ),
+      ...this.#space.inboxOf(row, process).messages.map(({ from }) => `${from}>${process}`),
     ]);
   }
 

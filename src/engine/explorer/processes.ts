@@ -194,14 +194,8 @@ export class Processes {
 
   /** Returns the message that tells a process that its connection to another has broken. */
   reset(from: number, process: number): Message {
-    const create = (id: number): Message => ({
-      id,
-      process,
-      kind: "message",
-      from,
-      message: resetMessage(),
-      isReset: true,
-    });
+    const message = resetMessage();
+    const create = (id: number): Message => ({ id, process, kind: "message", from, message, isReset: true });
     return this.stimuli[process]!.get(`reset ${from}`, create) as Message;
   }
 
@@ -233,13 +227,11 @@ export class Processes {
       const { local, stimulus, outcome } = move;
       const { process } = local;
       const { crash, next } = outcome;
-      if (!this.#disks[process]!.forgetsPieces) return move;
+      const rules = this.#disks[process]!;
+      if (!rules.forgetsPieces) return move;
       const effects = isStep(move) ? this.#step(local, stimulus, outcome).effects : NONE;
-      const disk = this.#disks[process]!.write(
-        disks[process]!,
-        crash ? firstEffects(effects, crash.afterEffects) : effects,
-      );
-      const keep = crash?.kind === "crash" ? [...this.#disks[process]!.stages(disk)].indexOf(next.durable) : -1;
+      const disk = rules.write(disks[process]!, crash ? firstEffects(effects, crash.afterEffects) : effects);
+      const keep = crash?.kind === "crash" ? [...rules.stages(disk)].indexOf(next.durable) : -1;
       this.#takeFailure(local);
       disks[process] = crash?.kind === "crash" ? next : disk;
       return keep > 0 ? { ...move, outcome: { ...outcome, crash: { ...crash, keep } } } : move;
@@ -262,8 +254,7 @@ export class Processes {
       local.timed[stimulus.id] = byTime;
       this.#meter.bytes += OUTCOME_BYTES;
     }
-    if (!byTime.has(this.nowUs)) byTime.set(this.nowUs, this.#computeAlternatives(local, stimulus, this.nowUs));
-    return byTime.get(this.nowUs)!;
+    return byTime.getOrInsertComputed(this.nowUs, (atUs) => this.#computeAlternatives(local, stimulus, atUs));
   }
 
   /** Takes a step with each combination of its choices, and returns the first outcome. */
@@ -361,18 +352,8 @@ export class Processes {
         const key = `${next.id} ${sent.map(({ to, id }) => `${to}:${id}`)} ${replies.length} ${failure}`;
         const crash = { ...stop, afterEffects };
         const isUndone = afterEffects <= 1 && beginsWithSync(effects);
-        const outcome = {
-          ...whole,
-          isUndone,
-          next,
-          batches: sent,
-          replies,
-          started: NONE,
-          crash,
-          failure,
-          alternative: null,
-        };
-        if (!outcomes.has(key)) outcomes.set(key, outcome);
+        const interrupted = { isUndone, next, batches: sent, replies, started: NONE, crash, failure };
+        outcomes.getOrInsert(key, { ...whole, ...interrupted, alternative: null });
       }
     }
     return [...outcomes.values()];

@@ -165,10 +165,9 @@ export class SafetySearch {
     if (kind === "wait" || kind === "reset" || isSilent(stimulus)) return false;
     if (outcome.next.state !== null) return true;
     if (outcome.crash === null) return kind === "request";
-    const { histories } = this.space.rules;
-    const history = next[COLUMN.history]!;
-    const isNewHistory = history !== this.store.row[COLUMN.history];
-    return isNewHistory && histories!.pool.items[history]!.steps.at(-1)!.some((event) => event.kind === "broken");
+    if (next[COLUMN.history] === this.store.row[COLUMN.history]) return false;
+    const { steps } = this.space.historyOf(next)!;
+    return steps.at(-1)!.some((event) => event.kind === "broken");
   }
 
   #normalized(row: Int32Array, applied?: Swap[]): Int32Array {
@@ -186,16 +185,10 @@ export class SafetySearch {
   }
 
   /** A run evaluates conditions after a step, and again after each of its replies. This checks all but the last. */
-  #checkBeforeReplies(next: Int32Array, stimulus: Stimulus, { replies }: Outcome): CandidateViolation | null {
-    const histories = this.space.rules.histories!;
-    const before = histories.pool.items[this.store.row[COLUMN.history]!]!;
-    for (let count = 0; count < replies.length; count++) {
-      const history = histories.after(before, {
-        stimulus,
-        replies: replies.slice(0, count),
-        wasDown: false,
-        isDown: false,
-      });
+  #checkBeforeReplies(next: Int32Array, stimulus: Stimulus, outcome: Outcome): CandidateViolation | null {
+    const { space, store } = this;
+    for (let count = 0; count < outcome.replies.length; count++) {
+      const history = space.rules.histories!.within(space.historyOf(store.row)!, { stimulus, outcome }, count);
       const candidate = this.#check(next.with(COLUMN.history, history.id));
       if (candidate !== null) return candidate;
     }
@@ -303,10 +296,9 @@ export function growingPartOf(
     .slice(-1000)
     .map((at) => store.load(at).slice());
   const fields = ids.flatMap((id, process) => {
-    const inboxes = space.rules.inboxes.pools[process]!.items;
     const stages = rows.map((row) => ({
       local: space.localOf(row, process),
-      messages: inboxes[row[inboxColumn(process)]!]!.messages,
+      messages: space.inboxOf(row, process).messages,
     }));
     return growingField(id, stages) ?? [];
   });

@@ -5,14 +5,15 @@ import type { Allowed } from "../simulator/script/schema.ts";
 import type { Connections } from "./connections.ts";
 import type { Failures } from "./failures.ts";
 import type { Folds } from "./folds.ts";
-import type { Histories } from "./histories.ts";
-import type { Inboxes } from "./inboxes.ts";
+import type { Histories, History } from "./histories.ts";
+import type { Deliveries, Inbox, Inboxes } from "./inboxes.ts";
 import type { CandidateViolation } from "./judge.ts";
 import {
   alternativesOf,
   idleOutcome,
   type Local,
   type Message,
+  type Origin,
   type Outcome,
   type Processes,
   type Stimulus,
@@ -39,9 +40,7 @@ export function inboxColumn(process: number): number {
 }
 
 /** A transition. */
-export interface Move {
-  readonly local: Local;
-  readonly stimulus: Stimulus;
+export interface Move extends Origin {
   readonly outcome: Outcome;
 }
 
@@ -128,6 +127,18 @@ export class StateSpace {
 
   localOf(row: Int32Array, process: number): Local {
     return this.#locals[process]![row[localColumn(process)]!]!;
+  }
+
+  inboxOf(row: Int32Array, process: number): Inbox {
+    return this.rules.inboxes.pools[process]!.items[row[inboxColumn(process)]!]!;
+  }
+
+  deliveriesOf(row: Int32Array, process: number): Deliveries {
+    return this.rules.inboxes.deliveriesOf(this.inboxOf(row, process));
+  }
+
+  historyOf(row: Int32Array): History | null {
+    return this.rules.histories?.pool.items[row[COLUMN.history]!] ?? null;
   }
 
   /** The number of initial states: one for each combination of the choices that the processes make when they start. */
@@ -247,9 +258,9 @@ export class StateSpace {
 
   /** Lets the first process that has sent itself a message take it, or crash. Returns false if there is none. */
   #takeOwnMessage(hasCrashes: boolean): boolean {
-    const { processes, inboxes } = this.rules;
+    const { processes } = this.rules;
     for (let process = 0; process < this.count; process++) {
-      const { messages, left } = inboxes.deliveriesOf(process, this.#row[inboxColumn(process)]!);
+      const { messages, left } = this.deliveriesOf(this.#row, process);
       const at = messages.findIndex(({ from }) => from === process);
       if (at < 0 || !this.#prepare(messages[at]!)) continue;
       const local = this.localOf(this.#row, process);
@@ -264,9 +275,9 @@ export class StateSpace {
 
   /** Delivers the first message of the first process that has one. Returns false if there is none. */
   #deliverFirst(): boolean {
-    const { processes, inboxes } = this.rules;
+    const { processes } = this.rules;
     for (let process = 0; process < this.count; process++) {
-      const { messages, left } = inboxes.deliveriesOf(process, this.#row[inboxColumn(process)]!);
+      const { messages, left } = this.deliveriesOf(this.#row, process);
       if (messages.length === 0) continue;
       const local = this.localOf(this.#row, process);
       const outcome = local.state === null ? idleOutcome(local) : processes.whole(local, messages[0]!);
@@ -279,26 +290,26 @@ export class StateSpace {
   #restartFirst(hasCrashes: boolean): boolean {
     for (let process = 0; process < this.count; process++) {
       const local = this.localOf(this.#row, process);
-      if (local.state !== null) continue;
-      const stimulus = this.rules.processes.signal(process, "restart");
-      if (!this.#prepare(stimulus)) continue;
-      this.#emit(local, stimulus, this.rules.processes.whole(local, stimulus), -1, -1);
-      if (hasCrashes) this.#emitCrashes(local, stimulus, -1, -1);
-      return true;
+      if (local.state === null && this.#restart(local, hasCrashes)) return true;
     }
     return false;
   }
 
-  #expandDown(local: Local, hasCrashes: boolean): void {
-    const { processes, inboxes } = this.rules;
+  /** Returns false if the tracks keep the process down. */
+  #restart(local: Local, hasCrashes: boolean): boolean {
+    const { processes } = this.rules;
     const stimulus = processes.signal(local.process, "restart");
-    if (this.#prepare(stimulus)) {
-      this.#emit(local, stimulus, processes.whole(local, stimulus), -1, -1);
-      if (hasCrashes) this.#emitCrashes(local, stimulus, -1, -1);
-    }
+    if (!this.#prepare(stimulus)) return false;
+    this.#emit(local, stimulus, processes.whole(local, stimulus), -1, -1);
+    if (hasCrashes) this.#emitCrashes(local, stimulus, -1, -1);
+    return true;
+  }
+
+  #expandDown(local: Local, hasCrashes: boolean): void {
+    this.#restart(local, hasCrashes);
     // Any other network can lose a message at any time.
-    if (inboxes.kind !== "reliable") return;
-    const { messages, left } = inboxes.deliveriesOf(local.process, this.#row[inboxColumn(local.process)]!);
+    if (this.rules.inboxes.kind !== "reliable") return;
+    const { messages, left } = this.deliveriesOf(this.#row, local.process);
     for (const [i, message] of messages.entries())
       if (this.#prepare(message)) this.#emit(local, message, idleOutcome(local), left[i]!, -1);
   }
@@ -307,7 +318,7 @@ export class StateSpace {
     const { processes, inboxes } = this.rules;
     const inbox = this.#row[inboxColumn(local.process)]!;
     if (inbox === 0) return;
-    const { messages, left } = inboxes.deliveriesOf(local.process, inbox);
+    const { messages, left } = this.deliveriesOf(this.#row, local.process);
     for (let i = 0; i < messages.length; i++) {
       const message = messages[i]!;
       if (!this.#prepare(message)) continue;
@@ -379,14 +390,10 @@ export class StateSpace {
     if (outcome.crash !== null) this.#clearInbox(next, process);
     let isChanged = this.#deliver(next, outcome) || outcome.next !== local || outcome.failure !== null;
     if (histories !== null) {
-      const step = {
-        stimulus,
-        replies: outcome.replies,
-        wasDown: local.state === null,
-        isDown: outcome.next.state === null,
-      };
-      if (step.replies.length > 0 || step.isDown || stimulus.kind === "request")
-        next[COLUMN.history] = histories.after(histories.pool.items[row[COLUMN.history]!]!, step).id;
+      const { replies } = outcome;
+      const step = { stimulus, replies, wasDown: local.state === null, isDown: outcome.next.state === null };
+      if (replies.length > 0 || step.isDown || stimulus.kind === "request")
+        next[COLUMN.history] = histories.after(this.historyOf(row)!, step).id;
     }
     this.#fold(next, outcome);
     if (zones !== null && !isSilent(stimulus) && !this.#passTime(next, stimulus, outcome)) return;
@@ -442,8 +449,7 @@ export class StateSpace {
 
   #countInFlight(row: Int32Array): number {
     let count = 0;
-    for (let process = 0; process < this.count; process++)
-      count += this.rules.inboxes.pools[process]!.items[row[inboxColumn(process)]!]!.losable;
+    for (let process = 0; process < this.count; process++) count += this.inboxOf(row, process).losable;
     return count;
   }
 
@@ -471,7 +477,7 @@ export class StateSpace {
   /** Removes the messages that a crash destroys: those from the process itself, and those of its connections. */
   #clearInbox(row: Int32Array, process: number): void {
     const { inboxes, isConnected } = this.rules;
-    const { messages } = inboxes.pools[process]!.items[row[inboxColumn(process)]!]!;
+    const { messages } = this.inboxOf(row, process);
     const staying = isConnected ? [] : messages.filter(({ from }) => from !== process);
     if (staying.length < messages.length) row[inboxColumn(process)] = inboxes.of(process, staying).id;
   }
@@ -503,8 +509,7 @@ export class StateSpace {
     for (let process = 0; process < this.count; process++) {
       for (const { name, minUs, maxUs } of this.localOf(row, process).timers)
         deadlines.push({ process, name, minUs, maxUs });
-      const { messages } = this.rules.inboxes.pools[process]!.items[row[inboxColumn(process)]!]!;
-      if (messages.some(({ from }) => this.#isUrgent(from, process)))
+      if (this.inboxOf(row, process).messages.some(({ from }) => this.#isUrgent(from, process)))
         deadlines.push({ process, name: null, minUs: LATENCY_MAX_US + GAP_US, maxUs: LATENCY_MAX_US + GAP_US });
     }
     return deadlines;

@@ -1,16 +1,13 @@
 /** The optional parts of a global state. */
 import type { CandidateViolation } from "./judge.ts";
-import type { Local, Outcome, Stimulus } from "./processes.ts";
-import type { StateSpace } from "./state-space.ts";
+import type { Stimulus } from "./processes.ts";
+import type { Move, StateSpace } from "./state-space.ts";
 
 /** A move, with the state before it and the state after it. Both arrays are reused. */
-export interface Transition {
+export interface Transition extends Move {
   readonly space: StateSpace;
   readonly row: Int32Array;
   readonly next: Int32Array;
-  readonly local: Local;
-  readonly stimulus: Stimulus;
-  readonly outcome: Outcome;
   /** Whether the delivered message stays in flight, to be delivered again. */
   readonly leavesCopy: boolean;
   /** Whether the move is the first start of its process. */

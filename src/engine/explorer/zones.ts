@@ -59,13 +59,10 @@ export class Zones {
   after(zone: Zone, event: TimedEvent): Zone | null {
     const { when, fired, punctual, after } = event;
     const key = `${when} ${fired} ${punctual} ${after.map((one) => (typeof one === "number" ? one : textOf(one)))}`;
-    let next = zone.successors.get(key);
-    if (next === undefined) {
-      next = this.#compute(zone, event);
-      zone.successors.set(key, next);
+    return zone.successors.getOrInsertComputed(key, () => {
       this.#meter.bytes += 60 + key.length;
-    }
-    return next;
+      return this.#compute(zone, event);
+    });
   }
 
   #compute({ deadlines, bounds }: Zone, { when, fired, punctual, after }: TimedEvent): Zone | null {
