@@ -1,4 +1,4 @@
-import { fieldOf, isComposite } from "../simulator/collections.ts";
+import { fieldOf, isComposite, sumBy } from "../simulator/collections.ts";
 import { mix } from "../walks/frontier.ts";
 import { shapeOf } from "../walks/shapes.ts";
 import type { Plan } from "./course.ts";
@@ -105,10 +105,7 @@ export class Archive {
   }
 
   get size(): number {
-    return this.#pairs.reduce(
-      (sum, { table }) => sum + table.all.length,
-      this.#steps.all.length + this.#whole.all.length,
-    );
+    return this.#steps.all.length + this.#whole.all.length + sumBy(this.#pairs, ({ table }) => table.all.length);
   }
 
   /** Records the situations of the last round of a plan. Returns the rarity of its rarest step, from 0 to 1. */

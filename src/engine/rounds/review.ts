@@ -159,13 +159,10 @@ export class Review {
     if (event.crash === null) this.#noteStep(view, input);
     view.effects = event.effects;
     if (input === null) for (const monitor of this.#exact) monitor.onBoot?.(view);
-    else if (this.#exact.length > 0)
-      this.#dispatch.step(
-        view,
-        before,
-        input,
-        input.kind === "receive" ? this.#system.messageKind(input.message) : null,
-      );
+    else if (this.#exact.length > 0) {
+      const messageKind = input.kind === "receive" ? this.#system.messageKind(input.message) : null;
+      this.#dispatch.step(view, before, input, messageKind);
+    }
     this.#showEffects(view, event);
     view.effects = NO_EFFECTS;
   }

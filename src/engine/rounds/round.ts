@@ -262,8 +262,7 @@ function replaceMember(group: number, member: number, size: number): number {
 }
 
 function drawKind(draws: Draws, mixture: Mixture): Round["kind"] {
-  const { timer, request, late, crash, takeover, resume, run } = mixture;
-  const weights = [timer, request, late, crash, takeover, resume, run];
+  const weights = KINDS.map((kind) => mixture[kind]);
   let rest = draws.below(weights.reduce((sum, weight) => sum + weight));
   let i = 0;
   while (rest >= weights[i]!) rest -= weights[i++]!;
@@ -353,19 +352,10 @@ export function mutate(old: Round, drawn: Round, draws: Draws): readonly Round[]
       return [];
     case "insert":
       return [drawn, old];
-    case "cut":
-      return [
-        {
-          ...old,
-          hops: drawn.hops,
-          phases: drawn.phases,
-          steps: drawn.steps,
-          endsAtProgress: drawn.endsAtProgress,
-          crashAt: drawn.crashAt,
-          aimsCrash: drawn.aimsCrash,
-          heldShape: drawn.heldShape,
-        },
-      ];
+    case "cut": {
+      const { hops, phases, steps, endsAtProgress, crashAt, aimsCrash, heldShape } = drawn;
+      return [{ ...old, hops, phases, steps, endsAtProgress, crashAt, aimsCrash, heldShape }];
+    }
     case "regroup":
       return [{ ...old, group: drawn.group, key: drawn.key }];
   }

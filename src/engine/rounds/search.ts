@@ -105,7 +105,7 @@ export class RoundSearch {
   /** The latest plan, and the number of its last rounds that are new. */
   #latest!: { readonly course: Course; readonly added: number };
   /** A follow-up that seems to violate a property, and has not been returned yet. */
-  #suspect: Course | null = null;
+  #suspect: Suspect | null = null;
 
   /** @param origin the execution that all plans continue. By default, they begin at the start of the system */
   constructor(
@@ -201,7 +201,7 @@ export class RoundSearch {
       case "recoveries":
         return this.#tryRecoveries();
       case "overlaps":
-        return suspectOf(this.#tryOverlaps());
+        return this.#tryOverlaps();
       case "outages":
         return this.#tryOutages();
       case "terms":
@@ -210,7 +210,7 @@ export class RoundSearch {
         return this.#tryForm((course) => new Races(course, this.#facts, this.#draws).play());
       default:
         this.#style = activity;
-        return suspectOf(this.#tryPlans());
+        return this.#tryPlans();
     }
   }
 
@@ -219,7 +219,7 @@ export class RoundSearch {
     this.#style = "steady";
     const start = this.#start();
     for (const course of new Outages(this.hasLeaders, draws, (one, round) => this.#add(one, round)).after(start)) {
-      const suspect = suspectOf(this.#ifSuspect(course, 0)) ?? this.#recover(course, RECOVERIES.ofOutage);
+      const suspect = this.#ifSuspect(course, 0) ?? this.#recover(course, RECOVERIES.ofOutage);
       if (suspect !== null) return suspect;
     }
     return null;
@@ -230,7 +230,7 @@ export class RoundSearch {
     const course = this.#start();
     let known = 0;
     for (const branch of branchesOf(course)) {
-      const suspect = suspectOf(this.#ifSuspect(branch, known));
+      const suspect = this.#ifSuspect(branch, known);
       if (suspect !== null) return suspect;
       known = course.execution.path.length - 1;
     }
@@ -256,7 +256,7 @@ export class RoundSearch {
     return null;
   }
 
-  #tryOverlaps(): Course | null {
+  #tryOverlaps(): Suspect | null {
     const point = this.#draws.chance(RARE_START_SHARE) ? this.sample() : this.#recentPoint();
     const from = point.lastPrefix(
       (execution) =>
@@ -279,7 +279,7 @@ export class RoundSearch {
     return point;
   }
 
-  #tryPlans(): Course | null {
+  #tryPlans(): Suspect | null {
     const draws = this.#draws;
     const waiting = this.#waiting[this.#style];
     if (waiting.length > 0 && draws.chance(FOLLOW_UP_SHARE)) {
@@ -364,7 +364,7 @@ export class RoundSearch {
   }
 
   /** @param from the plan that all the courses continue */
-  #firstSuspect(courses: Iterable<Course>, from: Course): Course | null {
+  #firstSuspect(courses: Iterable<Course>, from: Course): Suspect | null {
     for (const course of courses) {
       const suspect = this.#ifSuspect(course, from.execution.path.length - 1);
       if (suspect !== null) return suspect;
@@ -372,16 +372,12 @@ export class RoundSearch {
     return null;
   }
 
-  #ifSuspect(course: Course, known: number): Course | null {
+  #ifSuspect(course: Course, known: number): Suspect | null {
     const followUp = this.#suspect;
     this.#suspect = null;
     if (followUp !== null) return followUp;
     this.#plans++;
     const seesAllSteps = this.#draws.chance(THOROUGH_SHARE);
-    return this.#judge.suspects(course.execution, { known, seesAllSteps }) ? course : null;
+    return this.#judge.suspects(course.execution, { known, seesAllSteps }) ? { course } : null;
   }
-}
-
-function suspectOf(course: Course | null): Suspect | null {
-  return course && { course };
 }

@@ -141,13 +141,8 @@ export function environmentOf(
     recordCalls: screening.recordCalls,
     isWholeWorkload: suite.walks?.isWholeWorkload ?? (() => true),
     drawRequest(previous, draw, preferred) {
-      const operation = operationOf(
-        previous,
-        randomBits(base.seed, draw, 2) >>> 1,
-        ids[preferred]!,
-        operationsMax,
-        ids,
-      );
+      const bits = randomBits(base.seed, draw, 2) >>> 1;
+      const operation = operationOf(previous, bits, ids[preferred]!, operationsMax, ids);
       return operation && { operation, process: ids.indexOf(operation.to), body: screening.requestOf(operation) };
     },
   };
