@@ -82,26 +82,23 @@ export class Frontier {
   meet(context: number, facts: Facts, process: number, other: number): void {
     const sum = (context + facts.sum) | 0;
     const { trail } = this;
+    const moves = trail.moves.length;
     // Keys of 30 bits are small integers to V8, which a Map handles fastest.
     const known = this.#signatures.get(sum >> 2);
-    if (known?.last === trail || trail.moves.length > MOVES_MAX) return;
+    if (known?.last === trail || moves > MOVES_MAX) return;
     if (known !== undefined) {
       known.last = trail;
       const walks = ++known.walks;
-      const isShortest = trail.moves.length < known.fewestMoves;
-      if (isShortest) known.fewestMoves = trail.moves.length;
+      const isShortest = moves < known.fewestMoves;
+      if (isShortest) known.fewestMoves = moves;
       const at = isShortest ? 0 : walks <= STARTS ? walks - 1 : 1 + ((mix(sum, walks) >>> 1) % walks);
       if (at < STARTS)
-        known.starts[Math.min(at, known.starts.length)] = {
-          trail,
-          count: trail.moves.length,
-          processes: [process, other],
-        };
+        known.starts[Math.min(at, known.starts.length)] = { trail, count: moves, processes: [process, other] };
       return;
     }
     if (this.#signatures.size === SIGNATURES_MAX) return;
-    const starts = [{ trail, count: trail.moves.length, processes: [process, other] }];
-    const signature = { starts, walks: 1, last: trail, picks: 0, fewestMoves: trail.moves.length };
+    const starts = [{ trail, count: moves, processes: [process, other] }];
+    const signature = { starts, walks: 1, last: trail, picks: 0, fewestMoves: moves };
     this.#signatures.set(sum >> 2, signature);
     this.#add(context, signature);
     const { hashes, count, fresh } = facts;

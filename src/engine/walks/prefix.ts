@@ -57,60 +57,42 @@ export function moveOf<T extends MachineTypes>(choice: Choice<T>, agenda: Script
     case "take": {
       const { pending, crash } = choice;
       const { event, number, sentAfter } = pending;
-      if (event.kind === EVENT.timer) return otherMove("timer", event.process, nameOf(pending), crash);
+      if (event.kind === EVENT.timer) return newMove("timer", event.process, nameOf(pending), crash);
       const { messages } = agenda;
       const shape = shapeOfMessage(pending);
       let newer = 0;
       for (let i = messages.length - 1; i >= 0 && messages[i] !== pending && messages[i]!.sentAfter >= sentAfter; i--)
         if (messages[i]!.event.lane === event.lane && shapeOfMessage(messages[i]!) === shape) newer++;
       const sender = world.process(event.from).index;
-      return {
-        kind: "deliver",
-        process: event.process!.index,
-        sender,
-        which: number,
-        sentAfter,
-        shape,
-        newer,
-        crash,
-        pickKey: 0,
-        isolated: -1,
-      };
+      return newMove("deliver", event.process, number, crash, { sender, sentAfter, shape, newer });
     }
     case "operation":
-      return otherMove(choice.kind, choice.process, choice.index, choice.crash);
+      return newMove(choice.kind, choice.process, choice.index, choice.crash);
     case "restart":
     case "stop":
-      return otherMove(choice.kind, choice.process, 0, choice.crash);
+      return newMove(choice.kind, choice.process, 0, choice.crash);
     case "reset":
-      return otherMove(choice.kind, choice.process, choice.peer.index, null);
+      return newMove(choice.kind, choice.process, choice.peer.index, null);
     case "clockJump":
-      return otherMove(choice.kind, choice.process, choice.byUs, null);
+      return newMove(choice.kind, choice.process, choice.byUs, null);
     case "wait":
-      return otherMove(choice.kind, null, choice.durationUs, null);
+      return newMove(choice.kind, null, choice.durationUs, null);
     case "lose":
-      return otherMove(choice.kind, null, 0, null);
+      return newMove(choice.kind, null, 0, null);
   }
 }
 
-function otherMove(
+const NO_MESSAGE = { sender: -1, sentAfter: 0, shape: 0, newer: 0 };
+
+function newMove(
   kind: Move["kind"],
   process: { readonly index: number } | null,
   which: Move["which"],
   crash: Crash | null,
+  { sender, sentAfter, shape, newer } = NO_MESSAGE,
 ): Move {
-  return {
-    kind,
-    process: process?.index ?? -1,
-    sender: -1,
-    which,
-    sentAfter: 0,
-    shape: 0,
-    newer: 0,
-    crash,
-    pickKey: 0,
-    isolated: -1,
-  };
+  const index = process?.index ?? -1;
+  return { kind, process: index, sender, which, sentAfter, shape, newer, crash, pickKey: 0, isolated: -1 };
 }
 
 /**

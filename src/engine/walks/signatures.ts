@@ -74,7 +74,7 @@ export class SignatureReader<T extends MachineTypes> {
       const isChanged = type !== now.types[i] || (type !== TYPE.absent && old.values[i] !== now.values[i]);
       this.#isChanged[i] = +isChanged;
       if (type === TYPE.flag) facts.add(mix(i, old.values[i]!), false);
-      if (isChanged) facts.add(mix(i + SLOTS_MAX, relationOf(now, i, old, i)), true);
+      if (isChanged) facts.add(mix(i + SLOTS_MAX, relationOf(now, old, i)), true);
     }
     this.#frontier.meet(shape, facts, index, index);
     return facts.fresh > 0;
@@ -85,7 +85,7 @@ export class SignatureReader<T extends MachineTypes> {
     facts.clear();
     for (let i = 0; i < this.#states.slots; i++) {
       if (own.types[i] === TYPE.absent && other.types[i] === TYPE.absent) continue;
-      const relation = relationOf(own, i, other, i);
+      const relation = relationOf(own, other, i);
       if (relation !== 0) facts.add(mix(i, relation), this.#isChanged[i] === 1);
     }
     this.#frontier.meet(-1, facts, index, otherIndex);

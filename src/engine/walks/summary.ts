@@ -138,12 +138,12 @@ export class Layout {
 }
 
 /** Returns a code for the relation of two values: less, equal, greater, absent, or the two flags. 0 if both are absent. */
-export function relationOf(one: Summary, i: number, other: Summary, j: number): number {
-  const type = one.types[i]!;
-  if (type !== other.types[j]) return type === TYPE.absent ? 4 : 5;
+export function relationOf(one: Summary, other: Summary, slot: number): number {
+  const type = one.types[slot]!;
+  if (type !== other.types[slot]) return type === TYPE.absent ? 4 : 5;
   if (type === TYPE.absent) return 0;
-  const left = one.values[i]!;
-  const right = other.values[j]!;
+  const left = one.values[slot]!;
+  const right = other.values[slot]!;
   if (type === TYPE.flag) return (left * 7 + right * 13 + 6) | 0;
   return left === right ? 1 : type === TYPE.text || left > right ? 2 : 3;
 }

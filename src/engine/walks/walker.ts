@@ -78,9 +78,7 @@ export class Walker<T extends MachineTypes> implements Director<T> {
   readonly #key: StreamKey;
   /** The number of events at which the walk ends, forced ones included; 0 during the prefix. */
   #eventsMax = 0;
-  readonly #operationOf: WalkScope["operationOf"];
-  readonly #untilUs: Micros;
-  readonly #readiness: Readiness;
+  readonly #scope: WalkScope;
   readonly #weights = new Float64Array(KINDS.length);
   /** The number of processes, or 0 if this walk isolates none. */
   #isolableProcesses = 0;
@@ -106,13 +104,11 @@ export class Walker<T extends MachineTypes> implements Director<T> {
   } | null = null;
 
   /** @param isShort whether the walk ends within a few choices after its prefix */
-  constructor(key: StreamKey, prefix: Prefix, { operationOf, untilUs, readiness }: WalkScope, isShort = false) {
+  constructor(key: StreamKey, prefix: Prefix, scope: WalkScope, isShort: boolean) {
     this.#key = key;
     this.#prefix = prefix;
     this.startKey = prefix.startKey ?? key;
-    this.#operationOf = operationOf;
-    this.#untilUs = untilUs;
-    this.#readiness = readiness;
+    this.#scope = scope;
     this.#settings = settingsOf(key, isShort);
     this.#crashesLeft = this.#settings.crashesMax;
     this.#pattern = this.#bits();
@@ -185,7 +181,7 @@ export class Walker<T extends MachineTypes> implements Director<T> {
       if (choice.kind !== "operation") return choice;
       // The prefix may lack earlier operations, so this one is made again with the next number.
       const draw = operationDraws[choice.index]!;
-      this.#addOperation(this.#operationOf(this.workload.at(-1), draw, choice.process?.id)!, draw);
+      this.#addOperation(this.#scope.operationOf(this.workload.at(-1), draw, choice.process?.id)!, draw);
       return { ...choice, index: this.workload.length - 1 };
     }
     return null;
@@ -200,7 +196,7 @@ export class Walker<T extends MachineTypes> implements Director<T> {
   #isTooLate(choice: Choice<T>, { now }: ScriptedAgenda<T>): boolean {
     const atUs =
       choice.kind === "take" ? choice.pending.earliestUs : choice.kind === "wait" ? now + choice.durationUs : 0;
-    return atUs > this.#untilUs && atUs > now;
+    return atUs > this.#scope.untilUs && atUs > now;
   }
 
   /** Prepares the free choices. Some of the messages that the prefix has left in flight are held back. */
@@ -264,7 +260,7 @@ export class Walker<T extends MachineTypes> implements Director<T> {
       this.#settings.timerOrder === "due"
         ? earliest(timers)
         : timers.findLast(({ event }) => event.payload === tick.timer);
-    return pending === undefined || pending.earliestUs > this.#untilUs
+    return pending === undefined || pending.earliestUs > this.#scope.untilUs
       ? null
       : this.#fire(pending, agenda, tick.times + 1, null);
   }
@@ -282,7 +278,7 @@ export class Walker<T extends MachineTypes> implements Director<T> {
     switch (kind) {
       case "timer": {
         const timer = this.#settings.timerOrder === "due" ? earliest(agenda.timers) : this.#pick(agenda.timers);
-        if (timer === undefined || timer.earliestUs > this.#untilUs) return null;
+        if (timer === undefined || timer.earliestUs > this.#scope.untilUs) return null;
         this.#beforeInput(agenda);
         return this.#fire(timer, agenda, 0, this.#crashAfter(shapeOf(nameOf(timer)), agenda));
       }
@@ -316,7 +312,7 @@ export class Walker<T extends MachineTypes> implements Director<T> {
         // From a millisecond to a second, evenly on a logarithmic scale.
         const scaleUs = 1000 << (this.#bits() % 10);
         const durationUs = scaleUs + (this.#bits() % scaleUs);
-        return agenda.now + durationUs > this.#untilUs ? null : { kind, durationUs };
+        return agenda.now + durationUs > this.#scope.untilUs ? null : { kind, durationUs };
       }
     }
   }
@@ -325,7 +321,7 @@ export class Walker<T extends MachineTypes> implements Director<T> {
   #addDrawnOperation(near: Process<T> | null, world: World<T>): object | null {
     for (let i = 0; i < world.processes.length; i++) {
       const draw = this.#bits();
-      const operation = this.#operationOf(this.workload.at(-1), draw, i === 0 ? near?.id : undefined);
+      const operation = this.#scope.operationOf(this.workload.at(-1), draw, i === 0 ? near?.id : undefined);
       if (operation === null) return null;
       const target = this.#settings.aimsOperations || this.#isRefused ? targetOf(operation, world) : null;
       if (target !== null && this.#random() >= this.#readinessOf(target)) continue;
@@ -336,7 +332,7 @@ export class Walker<T extends MachineTypes> implements Director<T> {
   }
 
   #readinessOf({ id, status, state }: Process<T>): number {
-    return status === "up" ? (this.#readiness.get(roleOf(id, state)) ?? 1) : 0;
+    return status === "up" ? (this.#scope.readiness.get(roleOf(id, state)) ?? 1) : 0;
   }
 
   #reset(near: Process<T> | null, { processes, network }: World<T>): Choice<T> | null {
