@@ -87,6 +87,15 @@ export function merged<A extends object, B extends object>(
   return fc.tuple(a, b, ...more).map((parts) => Object.assign({}, ...parts));
 }
 
+/** Generates faults or operations of one kind. They have the fields of `base`, the kind, and `fields`. */
+export function ofKind<const Kind extends string, Base extends object, Fields>(
+  kind: Kind,
+  base: Arbitrary<Base>,
+  fields: { readonly [Name in keyof Fields]: Arbitrary<Fields[Name]> },
+): Arbitrary<Base & Fields & { kind: Kind }> {
+  return merged(base, fc.record({ kind: fc.constant(kind), ...fields }) as Arbitrary<Fields & { kind: Kind }>);
+}
+
 /** The duration of the chaos phase: a multiple of 100 ms, up to the profile's limit. */
 export function chaosDuration(minMs: number, { chaosMsMax }: Profile): Arbitrary<number> {
   return fc.integer({ min: minMs / 100, max: chaosMsMax / 100 }).map((n) => n * 100);

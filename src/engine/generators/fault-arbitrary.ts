@@ -1,7 +1,7 @@
 import { type Arbitrary, fc } from "../harness/suite/fast-check.ts";
 import { CLOCK_JUMPS_MS } from "../simulator/fault-kinds.ts";
 import type { Fault, FaultPointSpec } from "../simulator/faults.ts";
-import { merged, weighted } from "./arbitrary.ts";
+import { merged, ofKind, weighted } from "./arbitrary.ts";
 
 /**
  * An action (effect) of a process, such as sending a certain kind of message, at which a generated fault may be
@@ -89,18 +89,19 @@ export function faultArbitrary(kind: Fault["kind"], context: FaultContext): Arbi
   const link = { atMs, durationMs, from: target, to: process };
   switch (kind) {
     case "crash":
-      return merged(onProcess, fc.record({ kind: fc.constant(kind), downMs: durationMs, torn: fc.boolean() }));
+      return ofKind(kind, onProcess, { downMs: durationMs, torn: fc.boolean() });
     case "kill":
-      return merged(onProcess, fc.record({ kind: fc.constant(kind), downMs: durationMs }));
+      return ofKind(kind, onProcess, { downMs: durationMs });
     case "pause":
-      return merged(onProcess, fc.record({ kind: fc.constant(kind), durationMs }));
+      return ofKind(kind, onProcess, { durationMs });
     case "slow":
-      return merged(onProcess, fc.record({ kind: fc.constant(kind), durationMs, stepUs: fc.constantFrom(500, 5000) }));
+      return ofKind(kind, onProcess, { durationMs, stepUs: fc.constantFrom(500, 5000) });
     case "partition":
       return fc.oneof(
-        merged(onProcess, fc.record({ kind: fc.constant(kind), durationMs, direction: directions })).map(
-          ({ target, ...rest }) => ({ ...rest, side: [target] }),
-        ),
+        ofKind(kind, onProcess, { durationMs, direction: directions }).map(({ target, ...rest }) => ({
+          ...rest,
+          side: [target],
+        })),
         fc.record({
           kind: fc.constant(kind),
           atMs,
@@ -122,16 +123,14 @@ export function faultArbitrary(kind: Fault["kind"], context: FaultContext): Arbi
     case "storm":
       return fc.record({ kind: fc.constant(kind), atMs, durationMs, loss: rate, duplicate: rate, reorder: rate });
     case "slowDisk":
-      return merged(onDisk, fc.record({ kind: fc.constant(kind), durationMs, syncMs: fc.constantFrom(5, 50) }));
+      return ofKind(kind, onDisk, { durationMs, syncMs: fc.constantFrom(5, 50) });
     case "fullDisk":
     case "hungDisk":
-      return merged(onDisk, fc.record({ kind: fc.constant(kind), durationMs }));
-    case "diskError": {
-      const calls = fc.constantFrom("sync", "write", "read");
-      return merged(onDisk, fc.record({ kind: fc.constant(kind), durationMs, calls }));
-    }
+      return ofKind(kind, onDisk, { durationMs });
+    case "diskError":
+      return ofKind(kind, onDisk, { durationMs, calls: fc.constantFrom("sync", "write", "read") });
     case "corrupt":
-      return merged(onDisk, fc.record({ kind: fc.constant(kind) }));
+      return ofKind(kind, onDisk, {});
     case "partial":
       return partlyConnected(context.members ?? processes)
         .map((groups) => ({ kind, groups }))
@@ -141,28 +140,22 @@ export function faultArbitrary(kind: Fault["kind"], context: FaultContext): Arbi
         .tuple(context.connecting ?? fc.record({ from: target, to: process }), fc.record({ atMs, durationMs }))
         .map(([between, when]) => ({ kind, ...when, ...between }));
     case "crashByFile":
-      return merged(onDisk, fc.record({ kind: fc.constant(kind), downMs: durationMs }));
+      return ofKind(kind, onDisk, { downMs: durationMs });
     case "clockRate":
-      return merged(
-        onProcess,
-        fc.record({ kind: fc.constant(kind), durationMs, rate: fc.constantFrom(...context.clockRates) }),
-      );
+      return ofKind(kind, onProcess, { durationMs, rate: fc.constantFrom(...context.clockRates) });
     case "clockJump":
-      return merged(onProcess, fc.record({ kind: fc.constant(kind), byMs: fc.constantFrom(...CLOCK_JUMPS_MS) }));
+      return ofKind(kind, onProcess, { byMs: fc.constantFrom(...CLOCK_JUMPS_MS) });
     case "terminate":
-      return merged(
-        onProcess,
-        fc.record({ kind: fc.constant(kind), graceMs: fc.constant(graceMs), downMs: durationMs }),
-      );
+      return ofKind(kind, onProcess, { graceMs: fc.constant(graceMs), downMs: durationMs });
     case "rollingRestart": {
       const order = fc.shuffledSubarray([...processes], { minLength: processes.length });
       const downMs = fc.integer({ min: 0, max: Math.min(electionTimeoutMs, 500) });
       return fc.record({ kind: fc.constant(kind), atMs, order, graceMs: fc.constant(graceMs), downMs });
     }
     case "reset":
-      return merged(onProcess, fc.record({ kind: fc.constant(kind), connection }));
+      return ofKind(kind, onProcess, { connection });
     case "halfOpen":
-      return merged(onProcess, fc.record({ kind: fc.constant(kind), connection, durationMs }));
+      return ofKind(kind, onProcess, { connection, durationMs });
   }
 }
 

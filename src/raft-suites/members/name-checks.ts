@@ -21,22 +21,6 @@ export class NameValidator {
   }
 
   /**
-   * Returns an error for the first name in a workload operation that is neither a process nor a role, or null. Checks
-   * the fields in `named`, and the operation's trigger (`on`).
-   */
-  unknownInOperation(
-    operation: { readonly on?: FaultPointSpec | undefined },
-    index: number,
-    named: readonly (readonly [field: string, name: string | undefined])[],
-  ): ValidationError | null {
-    for (const [field, name] of named) {
-      const found = this.unknown(["workload", index, field], name, operation.on !== undefined);
-      if (found !== null) return found;
-    }
-    return this.unknownInPoint(["workload", index], operation.on);
-  }
-
-  /**
    * Returns an error for the first unknown name in the fault point (`on`) of the fault or operation at `path`, or null.
    */
   unknownInPoint(path: readonly (string | number)[], on: FaultPointSpec | undefined): ValidationError | null {

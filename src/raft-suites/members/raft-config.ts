@@ -1,7 +1,7 @@
 import * as Schema from "effect/Schema";
 import type { Micros } from "../../../models/kernel/index.ts";
 import type { Configuration, MemberId, RaftConfig } from "../../../models/raft/types.ts";
-import { integer, numberIn, type ValidationError, withDefault } from "../../engine/harness/suite/schema.ts";
+import { expectedAt, integer, numberIn, type ValidationError, withDefault } from "../../engine/harness/suite/schema.ts";
 
 /** The scenario fields that configure Raft members: the fields of RaftConfig, with durations in milliseconds. */
 export const raftConfigFields = {
@@ -62,23 +62,12 @@ export function raftConfigOf(spec: RaftConfigSpec, id: MemberId, initialConfigur
 
 /** Returns an error for the first inconsistency between the Raft fields in `system.config`, or null. */
 export function raftConfigError(config: RaftConfigSpec): ValidationError | null {
+  const expected = (field: keyof RaftConfigSpec, what: string) => expectedAt(["system", "config", field], what);
   if (config.electionTimeoutMaxMs < config.electionTimeoutMs)
-    return {
-      path: ["system", "config", "electionTimeoutMaxMs"],
-      message: "expected at least electionTimeoutMs",
-      showsValue: true,
-    };
+    return expected("electionTimeoutMaxMs", "at least electionTimeoutMs");
   if (config.heartbeatIntervalMs >= config.electionTimeoutMs)
-    return {
-      path: ["system", "config", "heartbeatIntervalMs"],
-      message: "expected less than electionTimeoutMs",
-      showsValue: true,
-    };
+    return expected("heartbeatIntervalMs", "less than electionTimeoutMs");
   if (config.readMode === "lease" && !config.checkQuorum)
-    return {
-      path: ["system", "config", "readMode"],
-      message: "expected readIndex, because lease reads need checkQuorum",
-      showsValue: true,
-    };
+    return expected("readMode", "readIndex, because lease reads need checkQuorum");
   return null;
 }

@@ -1,4 +1,4 @@
-import type { Effect, Input } from "../../../models/kernel/index.ts";
+import type { Input } from "../../../models/kernel/index.ts";
 import { entryAt, lastIndex, memberIds, newestConfiguration, termAt } from "../../../models/raft/index.ts";
 import type {
   Configuration,
@@ -13,13 +13,7 @@ import { type NarratedLine, WEIGHT, type Weight } from "../../engine/narration/n
 import { joinNames, quoteValue } from "../../engine/narration/text.ts";
 
 /** A line of the narrated trace that describes a message, without its sender and receiver. */
-export interface MessageText extends Pick<NarratedLine, "eventKind" | "outcomeOf"> {
-  readonly what: string;
-  readonly weight: Weight;
-  readonly about: readonly string[];
-  readonly alike?: string;
-  readonly facts?: readonly string[];
-}
+export type MessageText = Omit<NarratedLine, "who" | "whom">;
 
 /** Formats a range of log indexes as `entries 5 to 7`, or as `entry 5`. */
 function entries(first: number, last: number): string {
@@ -111,6 +105,9 @@ export function describeRaftMessage(message: RaftMessage<unknown>, commands = QU
   }
 }
 
+/** Adds a line about a member. */
+type Say = (weight: Weight, what: string, about?: readonly string[], more?: Partial<MessageText>) => void;
+
 /** Returns the lines of the human-readable trace that describe how one step changed a Raft member's state. */
 function changesOf(
   id: string,
@@ -121,12 +118,8 @@ function changesOf(
 ): NarratedLine[] {
   if (before === after) return [];
   const lines: NarratedLine[] = [];
-  const say = (
-    weight: Weight,
-    what: string,
-    about: readonly string[] = [],
-    more: Pick<NarratedLine, "alike" | "eventKind" | "facts"> = {},
-  ) => lines.push({ who: id, what, weight, about: [`term ${after.currentTerm}`, ...about], ...more });
+  const say: Say = (weight, what, about = [], more = {}) =>
+    lines.push({ who: id, what, weight, about: [`term ${after.currentTerm}`, ...about], ...more });
   const dropped = droppedFrom(before, after);
   if (dropped !== null)
     say(WEIGHT.change, `drops ${entries(dropped, lastIndex(before.log))}, which the leader's log does not have`, [
@@ -157,12 +150,7 @@ function roleChange(
   input: Input<RaftTypes<unknown>>,
   before: RaftState<unknown>,
   after: RaftState<unknown>,
-  say: (
-    weight: Weight,
-    what: string,
-    about?: readonly string[],
-    more?: Pick<NarratedLine, "eventKind" | "facts">,
-  ) => void,
+  say: Say,
 ): void {
   const term = after.currentTerm;
   if (after.role === "leader" && (before.role !== "leader" || term !== before.currentTerm)) {
@@ -247,18 +235,6 @@ export function narrateRaftStep(
   else if (input.kind === "timer")
     lines.push({ who: id, what: `timer ${input.name} fires`, weight: WEIGHT.plumbing, about: [] });
   return [...lines, ...changesOf(id, input, before, after, commands)];
-}
-
-/**
- * Returns the line of the human-readable trace for a Raft member's write to its disk. Returns no line for any other
- * effect.
- */
-export function narrateRaftEffect(
-  id: string,
-  effect: Effect<RaftTypes<unknown>>,
-  durable: RaftDurable<unknown>,
-): NarratedLine[] {
-  return effect.kind === "persist" ? [{ who: id, ...recordText(effect, durable) }] : [];
 }
 
 /**

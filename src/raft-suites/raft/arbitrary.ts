@@ -111,15 +111,10 @@ function anyScenarioIn(swarm: Swarm, profile: Profile): Arbitrary<RaftScenario> 
   const { electionTimeoutMs } = system.config;
   const members = memberIdsOf(system);
   const voters = members.slice(0, system.voters);
-  const enabled = {
-    reads: operations.includes("read"),
-    changes: operations.includes("changeMembership"),
-    transfers: operations.includes("transferLeadership"),
-  };
   const generators = {
     voters,
     operation: sometimesAt(MOMENTS, anyOperation(swarm, members)),
-    episode: raftEpisodeArbitrary({ members, voters, chaosMs, electionTimeoutMs }, enabled),
+    episode: raftEpisodeArbitrary({ members, voters, chaosMs, electionTimeoutMs }, operations),
     faultContext: faultContextOf(swarm, members),
   };
   return scenarioOnRaft("raft", swarm, generators, profile).map((scenario) => ({

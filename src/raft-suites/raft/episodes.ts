@@ -12,27 +12,22 @@ import {
 } from "../shared/episodes.ts";
 import type { RaftOperation } from "./scenario.ts";
 
-/** The kinds of operation that a run may have beside proposals. */
-export interface EnabledOperations {
-  readonly reads: boolean;
-  readonly changes: boolean;
-  readonly transfers: boolean;
-}
-
 /**
  * Generates a random episode for the Raft suite, at a random time of the fault phase. An episode is a group of faults
  * and operations that are timed to provoke one situation, such as an isolated leader.
+ *
+ * @param enabled the kinds of operation that the run may have beside proposals
  */
 export function raftEpisodeArbitrary(
   base: Omit<EpisodeContext<RaftOperation>, "asking"> & { readonly voters: readonly string[] },
-  enabled: EnabledOperations,
+  enabled: readonly RaftOperation["kind"][],
 ): Arbitrary<Episode<RaftOperation>> {
   const asking = operationFactory(enabled);
   const context = { ...base, asking };
   const kinds = raftEpisodes(context);
   kinds.push(leaderDiesAfterReply(context), requestsDuringElection(context));
   if (asking.read !== null) kinds.push(lateHeartbeatReplies(context, asking.read));
-  if (enabled.changes) {
+  if (enabled.includes("changeMembership")) {
     kinds.push(membershipChanges(context), partitionedJointChange(context, base.voters));
     if (base.voters.length > 1) kinds.push(scaleDown(context, base.voters));
     const others = base.members.slice(base.voters.length);
@@ -42,7 +37,9 @@ export function raftEpisodeArbitrary(
   return fc.oneof(...kinds);
 }
 
-function operationFactory({ reads, changes, transfers }: EnabledOperations): OperationFactory<RaftOperation> {
+function operationFactory(enabled: readonly RaftOperation["kind"][]): OperationFactory<RaftOperation> {
+  const reads = enabled.includes("read");
+  const transfers = enabled.includes("transferLeadership");
   const demote = (atMs: number, member: string, joint: boolean): RaftOperation => {
     return { kind: "changeMembership", atMs, to: "leader", changes: [{ kind: "demoteVoter", member }], joint };
   };
@@ -50,7 +47,7 @@ function operationFactory({ reads, changes, transfers }: EnabledOperations): Ope
     write: (atMs, to, count) => ({ kind: "propose", atMs, to, command: "c", count }),
     read: reads ? (atMs, to, on) => ({ kind: "read", atMs, ...(on === undefined ? {} : { on }), to }) : null,
     transfer: transfers ? (atMs, target) => ({ kind: "transferLeadership", atMs, to: "leader", target }) : null,
-    demote: changes ? demote : null,
+    demote: enabled.includes("changeMembership") ? demote : null,
   };
 }
 
@@ -159,15 +156,14 @@ function voterReplacement(
       const add = { kind: "addVoter", member: substitute } as const;
       const learn = { kind: "addLearner", member: substitute } as const;
       const promote = { kind: "promoteLearner", member: substitute } as const;
-      const steps: Change[][] =
-        mode === "atOnce"
-          ? [[add, remove]]
-          : mode === "removedFirst"
-            ? [[remove], [add]]
-            : [[remove], [learn], [promote]];
+      const steps = {
+        atOnce: [[add, remove]],
+        removedFirst: [[remove], [add]],
+        asLearner: [[remove], [learn], [promote]],
+      };
       const workload: RaftOperation[] = [asking.write(atMs, "leader", 3)];
       let at = atMs;
-      for (const [i, changes] of steps.entries()) {
+      for (const [i, changes] of steps[mode].entries()) {
         at += gaps[i]!;
         workload.push({ kind: "changeMembership", atMs: at, to: "leader", changes, joint: false });
         workload.push(asking.write(at + 1, "leader", 1));

@@ -1,13 +1,8 @@
 import type { MembershipChange, RaftMessage, RaftRequest, RaftResponse } from "../../../models/raft/types.ts";
 import { type NarratedLine, type Narrator, WEIGHT } from "../../engine/narration/narrator.ts";
-import { joinNames, quoteValue } from "../../engine/narration/text.ts";
+import { quoteValue } from "../../engine/narration/text.ts";
 import type { TraceEntry } from "../../engine/simulator/trace.ts";
-import {
-  describeRaftMessage,
-  narrateMemberExit,
-  narrateRaftEffect,
-  narrateRaftStep,
-} from "../members/raft-narration.ts";
+import { describeRaftMessage, narrateMemberExit, narrateRaftStep, recordText } from "../members/raft-narration.ts";
 import type { RaftSuiteTypes } from "./system.ts";
 
 /** The name under which traces show the sender of a request to a member. */
@@ -37,7 +32,8 @@ export class RaftNarrator implements Narrator<RaftSuiteTypes> {
     if (what.kind !== "effect") return [];
     const { effect } = what;
     if (effect.kind === "send") this.#sent = effect.message;
-    if (effect.kind !== "reply") return narrateRaftEffect(id, effect, durable);
+    if (effect.kind === "persist") return [{ who: id, ...recordText(effect, durable) }];
+    if (effect.kind !== "reply") return [];
     const answered = `answers ${effect.id}: ${responseText(effect.response)}`;
     const facts = factsOf(effect.response);
     return [
@@ -94,7 +90,7 @@ function responseText(response: RaftResponse): string {
     case "transferStarted":
       return `the leadership goes to ${response.to}`;
     case "notLeader":
-      return response.leaderHint === null ? "no leader is known" : `${joinNames([response.leaderHint])} leads`;
+      return response.leaderHint === null ? "no leader is known" : `${response.leaderHint} leads`;
     case "refused":
       return `refused: ${response.reason}`;
   }

@@ -6,7 +6,7 @@ import {
   withRenamed,
 } from "../../engine/generators/simplify.ts";
 import { decode } from "../../engine/harness/suite/schema.ts";
-import { memberIdsOf, type RaftScenario, type RaftSystemSpec, SystemSchema } from "./scenario.ts";
+import { type RaftScenario, type RaftSystemSpec, SystemSchema } from "./scenario.ts";
 
 /**
  * Yields simpler clusters for shrinking, the largest simplification first: fewer members, then options at their
@@ -33,16 +33,11 @@ function* fewerMembers(system: RaftSystemSpec): Iterable<RaftSystemSpec> {
  * out.
  */
 function withSystem(scenario: RaftScenario, system: RaftSystemSpec): RaftScenario {
-  const before = memberIdsOf(scenario.system);
   const renamed = new Map<string, string | null>();
-  const groups: [keyof Pick<RaftSystemSpec, "voters" | "learners" | "spares">, number, number][] = [
-    ["voters", 0, 0],
-    ["learners", scenario.system.voters, system.voters],
-    ["spares", scenario.system.voters + scenario.system.learners, system.voters + system.learners],
-  ];
-  for (const [group, oldStart, newStart] of groups)
+  let kept = 0;
+  for (const group of ["voters", "learners", "spares"] as const)
     for (let i = 0; i < scenario.system[group]; i++)
-      renamed.set(before[oldStart + i]!, i < system[group] ? `m${newStart + i + 1}` : null);
+      renamed.set(`m${renamed.size + 1}`, i < system[group] ? `m${++kept}` : null);
   const rename = renameBy(renamed);
   const overrides = Object.entries(system.overrides).flatMap(([id, override]) => {
     const to = rename(id);

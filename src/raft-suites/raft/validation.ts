@@ -13,13 +13,17 @@ export function findScenarioError({ system, workload, faults, phases }: RaftScen
   const inConfig = raftConfigError(system.config);
   if (inConfig !== null) return inConfig;
   for (const [i, operation] of workload.entries()) {
-    const named: [string, string][] = [["to", operation.to]];
-    if (operation.kind === "transferLeadership") named.push(["target", operation.target]);
-    const found = names.unknownInOperation(operation, i, named);
+    const path = ["workload", i];
+    const waits = operation.on !== undefined;
+    const target = operation.kind === "transferLeadership" ? operation.target : undefined;
+    const found =
+      names.unknown([...path, "to"], operation.to, waits) ??
+      names.unknown([...path, "target"], target, waits) ??
+      names.unknownInPoint(path, operation.on);
     if (found !== null) return found;
     if (operation.kind !== "changeMembership") continue;
     for (const [j, { member }] of operation.changes.entries()) {
-      const unknownMember = members.unknown(["workload", i, "changes", j, "member"], member);
+      const unknownMember = members.unknown([...path, "changes", j, "member"], member);
       if (unknownMember !== null) return unknownMember;
     }
   }

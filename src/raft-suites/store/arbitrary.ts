@@ -15,6 +15,7 @@ import {
 } from "../../engine/generators/fault-arbitrary.ts";
 import { type Arbitrary, fc } from "../../engine/harness/suite/fast-check.ts";
 import type { Profile } from "../../engine/harness/suite/suite.ts";
+import { sumBy } from "../../engine/simulator/collections.ts";
 import { FAULT_KINDS, type Fault } from "../../engine/simulator/faults.ts";
 import { hashPair } from "../members/raft-members.ts";
 import { withQuietEnding } from "../shared/quiet-endings.ts";
@@ -164,7 +165,7 @@ function scenarioIn(drawn: Swarm, profile: Profile): Arbitrary<StoreScenario> {
       chaosMs,
       electionTimeoutMs,
       doing,
-      asking: doing.asking(true),
+      asking: doing.asking(),
     }),
     faultContext: faultContext(drawn, scope),
   };
@@ -182,10 +183,7 @@ function scenarioIn(drawn: Swarm, profile: Profile): Arbitrary<StoreScenario> {
  * all locks and leases have been held one after another. Half of the usual limit remains after that.
  */
 function settleMsFor(usualMs: number, workload: readonly StoreOperation[]): number {
-  const holdingMs = workload.reduce(
-    (sum, one) => sum + ("holdMs" in one ? one.holdMs : "keepMs" in one ? one.keepMs : 0),
-    0,
-  );
+  const holdingMs = sumBy(workload, (one) => ("holdMs" in one ? one.holdMs : "keepMs" in one ? one.keepMs : 0));
   return Math.max(usualMs, usualMs / 2 + holdingMs);
 }
 

@@ -1,4 +1,4 @@
-import { merged, weighted } from "../../engine/generators/arbitrary.ts";
+import { merged, ofKind, weighted } from "../../engine/generators/arbitrary.ts";
 import { type Arbitrary, fc } from "../../engine/harness/suite/fast-check.ts";
 import { operationTime } from "../shared/raft-scenario.ts";
 import { ACCOUNTS, PLACEHOLDER_VALUE, type WorkloadScope } from "./operation-maker.ts";
@@ -76,84 +76,62 @@ function operationsOf(
     put: merged(call, merged(put, fc.record({ count }))),
     get: merged(call, get),
     delete: merged(call, remove),
-    txn: merged(
-      call,
-      fc.record({
-        kind: is("txn"),
-        compare: mostlyShort(compare(key), 2),
-        success: mostlyShort(txnOp, 4),
-        failure: mostlyShort(txnOp, 2),
-      }),
-    ),
-    increment: merged(session, fc.record({ kind: is("increment"), key: fc.constantFrom(...COUNTERS), count })),
-    transfer: merged(
-      session,
-      fc.record({
-        kind: is("transfer"),
-        fromKey: fc.constantFrom(...ACCOUNTS),
-        toKey: fc.constantFrom(...ACCOUNTS),
-        amount: fc.constantFrom(1, 30, 120),
-      }),
-    ),
+    txn: ofKind("txn", call, {
+      compare: mostlyShort(compare(key), 2),
+      success: mostlyShort(txnOp, 4),
+      failure: mostlyShort(txnOp, 2),
+    }),
+    increment: ofKind("increment", session, { key: fc.constantFrom(...COUNTERS), count }),
+    transfer: ofKind("transfer", session, {
+      fromKey: fc.constantFrom(...ACCOUNTS),
+      toKey: fc.constantFrom(...ACCOUNTS),
+      amount: fc.constantFrom(1, 30, 120),
+    }),
     set: fc.oneof(
-      merged(session, fc.record({ kind: is("setAdd"), set: is("set"), element: is(PLACEHOLDER_VALUE), count })),
-      merged(session, fc.record({ kind: is("setRead"), set: is("set") })),
+      ofKind("setAdd", session, { set: is("set"), element: is(PLACEHOLDER_VALUE), count }),
+      ofKind("setRead", session, { set: is("set") }),
     ),
     queue: fc.oneof(
-      merged(session, fc.record({ kind: is("enqueue"), queue: is("queue"), value: is(PLACEHOLDER_VALUE), count })),
-      merged(session, fc.record({ kind: is("dequeue"), queue: is("queue"), count })),
+      ofKind("enqueue", session, { queue: is("queue"), value: is(PLACEHOLDER_VALUE), count }),
+      ofKind("dequeue", session, { queue: is("queue"), count }),
     ),
     lock: fc.oneof(
-      merged(session, fc.record({ kind: is("lock"), ...holding })),
-      merged(session, fc.record({ kind: is("campaign"), value: is(PLACEHOLDER_VALUE), ...holding })),
+      ofKind("lock", session, holding),
+      ofKind("campaign", session, { value: is(PLACEHOLDER_VALUE), ...holding }),
     ),
-    leaseHold: merged(
-      session,
-      fc.record({
-        kind: is("leaseHold"),
-        keys: fc.subarray([...scope.keys], { minLength: 1, maxLength: 2 }),
-        ttlMs,
-        keepMs: fc.constantFrom(0, 1000, 4000),
-      }),
-    ),
+    leaseHold: ofKind("leaseHold", session, {
+      keys: fc.subarray([...scope.keys], { minLength: 1, maxLength: 2 }),
+      ttlMs,
+      keepMs: fc.constantFrom(0, 1000, 4000),
+    }),
     lease: fc.oneof(
-      { weight: 4, arbitrary: merged(call, fc.record({ kind: is("grant"), lease, ttlMs })) },
-      { weight: 2, arbitrary: merged(call, fc.record({ kind: is("revoke"), lease })) },
-      { weight: 3, arbitrary: merged(call, fc.record({ kind: is("keepAlive"), lease })) },
-      { weight: 2, arbitrary: merged(call, fc.record({ kind: is("timeToLive"), lease })) },
+      { weight: 4, arbitrary: ofKind("grant", call, { lease, ttlMs }) },
+      { weight: 2, arbitrary: ofKind("revoke", call, { lease }) },
+      { weight: 3, arbitrary: ofKind("keepAlive", call, { lease }) },
+      { weight: 2, arbitrary: ofKind("timeToLive", call, { lease }) },
     ),
     watch: merged(
       session,
-      merged(
-        ranged,
-        fc.record({
-          kind: is("watch"),
-          startRevision: fc.constantFrom<RevisionSpec>(0, 0, 1, 5, "seen-3", "seen+1", "seen+3"),
-          prevKv: fc.boolean(),
-          filters: fc.constantFrom<("noPut" | "noDelete")[][]>(
-            [],
-            [],
-            [],
-            ["noPut"],
-            ["noDelete"],
-            [],
-            ["noPut", "noDelete"],
-          ),
-          progressNotify: fc.boolean(),
-          fragment: fc.boolean(),
-          forMs: fc.constantFrom(0, 0, 3000, 200),
-        }),
-      ),
+      ofKind("watch", ranged, {
+        startRevision: fc.constantFrom<RevisionSpec>(0, 0, 1, 5, "seen-3", "seen+1", "seen+3"),
+        prevKv: fc.boolean(),
+        filters: fc.constantFrom<("noPut" | "noDelete")[][]>(
+          [],
+          [],
+          [],
+          ["noPut"],
+          ["noDelete"],
+          [],
+          ["noPut", "noDelete"],
+        ),
+        progressNotify: fc.boolean(),
+        fragment: fc.boolean(),
+        forMs: fc.constantFrom(0, 0, 3000, 200),
+      }),
     ),
     compact: fc.oneof(
-      merged(session, fc.record({ kind: is("compactTo"), keep: fc.integer({ min: 0, max: 6 }) })),
-      merged(
-        call,
-        fc.record({
-          kind: is("compact"),
-          revision: fc.constantFrom<RevisionSpec>("seen", "seen-2", "seen+1", 3, 1, 0),
-        }),
-      ),
+      ofKind("compactTo", session, { keep: fc.integer({ min: 0, max: 6 }) }),
+      ofKind("compact", call, { revision: fc.constantFrom<RevisionSpec>("seen", "seen-2", "seen+1", 3, 1, 0) }),
     ),
     defragment: fc.record({
       kind: is("defragment"),
@@ -197,18 +175,14 @@ function txnOps(key: Arbitrary<string>, lease: Arbitrary<number>) {
     lease,
     prevKv: fc.boolean(),
   });
-  const get = merged(
-    ranged,
-    fc.record({
-      kind: fc.constant("get"),
-      revision: fc.constantFrom<RevisionSpec>(0, 0, -1, -2, "seen", "seen-2", "seen-5", "seen+1", 1),
-      limit: fc.constantFrom(0, 0, -1, 1, 2, 3),
-      serializable: weighted([3, false], [1, true]),
-      keysOnly: weighted([5, false], [1, true]),
-      countOnly: weighted([5, false], [1, true]),
-    }),
-  );
-  const remove = merged(ranged, fc.record({ kind: fc.constant("delete"), prevKv: fc.boolean() }));
+  const get = ofKind("get", ranged, {
+    revision: fc.constantFrom<RevisionSpec>(0, 0, -1, -2, "seen", "seen-2", "seen-5", "seen+1", 1),
+    limit: fc.constantFrom(0, 0, -1, 1, 2, 3),
+    serializable: weighted([3, false], [1, true]),
+    keysOnly: weighted([5, false], [1, true]),
+    countOnly: weighted([5, false], [1, true]),
+  });
+  const remove = ofKind("delete", ranged, { prevKv: fc.boolean() });
   return { put, get, remove, ranged };
 }
 

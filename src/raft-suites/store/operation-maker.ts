@@ -1,4 +1,3 @@
-import type { FaultPointSpec } from "../../engine/simulator/faults.ts";
 import { hashPair } from "../members/raft-members.ts";
 import type { OperationFactory } from "../shared/episodes.ts";
 import type { RevisionSpec, StoreOperation, TxnOpSpec } from "./scenario.ts";
@@ -119,17 +118,14 @@ export class OperationMaker {
     return { kind: "compactTo", atMs, ...this.place(atMs), keep };
   }
 
-  /**
-   * Returns the operation factory for the episodes that all Raft-based suites share. `transfers` says whether operators
-   * may transfer leadership.
-   */
-  asking(transfers: boolean): OperationFactory<StoreOperation> {
+  /** Returns the operation factory for the episodes that all Raft-based suites share. */
+  asking(): OperationFactory<StoreOperation> {
     return {
       // Half of the writes for the leader go to whichever member the client asks next, and reach the leader through it.
       write: (atMs, to, count) =>
         this.put(atMs, to === "leader" && hashPair(atMs, 9) % 2 === 0 ? undefined : to, count),
-      read: (atMs, to, on?: FaultPointSpec) => ({ ...this.get(atMs, { to }), ...(on === undefined ? {} : { on }) }),
-      transfer: transfers ? (atMs, target) => ({ kind: "moveLeader", atMs, to: "leader", target }) : null,
+      read: (atMs, to, on) => ({ ...this.get(atMs, { to }), ...(on === undefined ? {} : { on }) }),
+      transfer: (atMs, target) => ({ kind: "moveLeader", atMs, to: "leader", target }),
       demote: null,
     };
   }

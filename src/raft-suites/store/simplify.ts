@@ -61,12 +61,7 @@ export function* simplerWorkloads(scenario: StoreScenario): Iterable<StoreScenar
     const merged = mergeRepeated(workload, gapMs);
     if (merged.length < workload.length) yield { ...scenario, workload: merged };
   }
-  const plain = workload.map((operation) => {
-    let simplest = operation;
-    for (let next = first(simplerOperations(simplest)); next !== null; next = first(simplerOperations(simplest)))
-      simplest = next;
-    return simplest;
-  });
+  const plain = workload.map(simplestOperation);
   if (plain.some((operation, i) => operation !== workload[i])) yield { ...scenario, workload: plain };
 }
 
@@ -113,9 +108,9 @@ export function* simplerOperations(operation: StoreOperation): Iterable<StoreOpe
         yield { ...operation, [branch]: operation[branch].with(i, simpler) };
 }
 
-function first<T>(values: Iterable<T>): T | null {
-  for (const value of values) return value;
-  return null;
+function simplestOperation(operation: StoreOperation): StoreOperation {
+  const [simpler] = simplerOperations(operation);
+  return simpler === undefined ? operation : simplestOperation(simpler);
 }
 
 /** Returns the scenario with only its first members, and without the actions that name only the others. */
