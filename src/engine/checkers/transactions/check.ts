@@ -123,14 +123,20 @@ function findAnomalies(log: TransactionLog, graph: Graph): readonly Anomaly[] {
   const add = (anomaly: Anomaly) => found.getOrInsert(anomaly.kind, anomaly);
   const repeating = new Set(log.versions.filter(({ writer }) => writer === SEVERAL_WRITERS).map(({ key }) => key));
   for (const { kind, transaction, key } of log.faults)
-    if (kind !== "repeated-element" || !repeating.has(key))
-      add({ kind, transactions: [transaction], key, version: null, cycle: [] });
+    if (kind !== "repeatedElement" || !repeating.has(key))
+      add({ kind: LOCAL_KINDS[kind], transactions: [transaction], key, version: null, cycle: [] });
   for (const find of [wrongReads, futureReads, reorderedAppends, lostUpdates])
     for (const anomaly of find(log)) add(anomaly);
   for (const cycle of cyclesOf(graph))
     add({ kind: kindOf(cycle, log), transactions: cycle.map(({ from }) => from), key: null, version: null, cycle });
   return [...found.values()];
 }
+
+const LOCAL_KINDS = {
+  internal: "internal",
+  incompatibleOrder: "incompatible-order",
+  repeatedElement: "repeated-element",
+} as const;
 
 /**
  * Returns one dependency cycle for each isolation rule that the graph violates. Tries the strictest rule first, because

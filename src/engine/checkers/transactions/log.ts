@@ -13,7 +13,7 @@ export interface Transaction {
 
 /** An anomaly that is evident from one or two transactions alone, regardless of all others. */
 export interface LocalAnomaly {
-  readonly kind: "internal" | "incompatible-order" | "repeated-element";
+  readonly kind: "internal" | "incompatibleOrder" | "repeatedElement";
   readonly transaction: number;
   readonly key: number;
 }
@@ -185,7 +185,7 @@ export class TransactionLog {
     if (!endsWithOwn) length = found.findLastIndex((version) => !own.includes(version)) + 1;
     const base = found.slice(0, length);
     const isOwnRepeated = own.some((version) => found.indexOf(version) !== found.lastIndexOf(version));
-    if (isOwnRepeated) this.#addAnomaly("repeated-element", key);
+    if (isOwnRepeated) this.#addAnomaly("repeatedElement", key);
     else if (endsWithOwn && touched.base === null) {
       touched.base = base;
       this.#addListRead(key, base, this.reads);
@@ -202,8 +202,8 @@ export class TransactionLog {
   #addListRead(key: number, base: readonly number[], reads: ExternalRead[]): void {
     const known = this.keys[key]!;
     const [short, long] = base.length > known.longest.length ? [known.longest, base] : [base, known.longest];
-    if (long === base && new Set(base).size < base.length) this.#addAnomaly("repeated-element", key);
-    else if (!isPrefix(short, long)) this.#addAnomaly("incompatible-order", key);
+    if (long === base && new Set(base).size < base.length) this.#addAnomaly("repeatedElement", key);
+    else if (!isPrefix(short, long)) this.#addAnomaly("incompatibleOrder", key);
     else {
       known.longest = long;
       reads.push({ transaction: this.transactions.length - 1, key, found: base.length === 0 ? NOTHING : base.length });
@@ -232,21 +232,41 @@ export class TransactionLog {
   }
 
   #touch(key: number): Touched {
-    return this.#touched.getOrInsertComputed(key, () => ({ base: null, own: [], value: null }));
+    let touched = this.#touched.get(key);
+    if (touched === undefined) {
+      touched = { base: null, own: [], value: null };
+      this.#touched.set(key, touched);
+    }
+    return touched;
   }
 
   #keyOf(name: string): number {
-    return this.#keyNumbers.getOrInsertComputed(name, () => {
+    let key = this.#keyNumbers.get(name);
+    if (key === undefined) {
+      key = this.keys.length;
+      this.#keyNumbers.set(name, key);
+      this.keys.push({ name, longest: [] });
       this.#versionNumbers.push(new Map());
-      return this.keys.push({ name, longest: [] }) - 1;
-    });
+    }
+    return key;
   }
 
   #versionOf(key: number, value: string | number): number {
-    return this.#versionNumbers[key]!.getOrInsertComputed(value, () => {
-      const version = { key, value, writer: NO_WRITER, isIntermediate: false, previous: NOTHING, reader: NO_WRITER };
-      return this.versions.push(version) - 1;
-    });
+    const numbers = this.#versionNumbers[key]!;
+    let number = numbers.get(value);
+    if (number === undefined) {
+      number = this.versions.length;
+      numbers.set(value, number);
+      this.versions.push({
+        key,
+        value,
+        writer: NO_WRITER,
+        isIntermediate: false,
+        previous: NOTHING,
+        reader: NO_WRITER,
+      });
+    }
+    return number;
   }
 }
 
