@@ -1,5 +1,3 @@
-import { IndexGroups } from "./groups.ts";
-
 /**
  * The kinds of dependency edge, as bit flags. An edge from transaction A to transaction B means that A comes before B.
  *
@@ -87,12 +85,22 @@ export class GraphBuilder {
   }
 
   build(): Graph {
-    const from = this.#from.values;
-    const { first, members: edges } = new IndexGroups(this.#nodes, from.length, (edge) => from[edge]!);
-    const bySource = ({ values }: Numbers) => edges.map((edge) => values[edge]!);
-    const to = bySource(this.#to);
-    const kind = new Uint8Array(bySource(this.#kind));
-    const version = bySource(this.#version);
+    const [from, targets, kinds, versions] = [this.#from, this.#to, this.#kind, this.#version].map(
+      (list) => list.values,
+    );
+    const first = new Int32Array(this.#nodes + 1);
+    for (const node of from!) first[node + 1]!++;
+    for (let node = 0; node < this.#nodes; node++) first[node + 1]! += first[node]!;
+    const next = first.slice();
+    const to = new Int32Array(from!.length);
+    const kind = new Uint8Array(from!.length);
+    const version = new Int32Array(from!.length);
+    for (let i = 0; i < from!.length; i++) {
+      const place = next[from![i]!]!++;
+      to[place] = targets![i]!;
+      kind[place] = kinds![i]!;
+      version[place] = versions![i]!;
+    }
     return { transactions: this.#transactions, nodes: this.#nodes, first, to, kind, version };
   }
 }
