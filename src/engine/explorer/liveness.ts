@@ -369,8 +369,8 @@ class FairSearch {
     for (const id of judge.recurring) {
       // Such a property is violated only by a cycle in all of whose states it is pending.
       const open = new Set(components.flat().filter((node) => judge.pending(this.#space, rowOf(node), id) !== null));
-      const cycles = cyclicComponents(region, (node) => open.has(node));
-      result ??= this.#tryComponents(region, cycles, ends, id);
+      const isOpen = (node: number) => open.has(node);
+      result ??= this.#tryComponents(region, cyclicComponents(region, isOpen), ends, id);
     }
     return result;
   }
