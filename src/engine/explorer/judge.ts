@@ -50,8 +50,11 @@ class View implements ProcessView<MachineTypes> {
   readonly #onRead: (field: string) => void;
 
   constructor(spec: ProcessSpec<MachineTypes>, index: number, onRead: (field: string) => void) {
-    ({ id: this.id, host: this.host, config: this.config, machine: this.machine } = spec);
+    this.id = spec.id;
     this.index = index;
+    this.host = spec.host;
+    this.config = spec.config;
+    this.machine = spec.machine;
     this.#onRead = onRead;
   }
 

@@ -12,7 +12,10 @@ export function hasInvocations(events: EventStream): boolean {
  */
 export function* withInvocations(events: EventStream): EventStream {
   for (const event of events) {
-    if (!isHistoryError(event)) yield { ...event, time: null, type: "invoke" };
-    yield isHistoryError(event) ? event : { ...event, time: null };
+    if (isHistoryError(event)) yield event;
+    else {
+      yield { ...event, time: null, type: "invoke" };
+      yield { ...event, time: null };
+    }
   }
 }

@@ -54,7 +54,10 @@ export function* jsonObjects(text: string, lengthMax = ANY_LENGTH): Generator<Js
       continue;
     }
     const found = extentOf(text, at);
-    if (found === "too deep") return yield skipLine(TOO_DEEP_MESSAGE);
+    if (found === "too deep") {
+      yield skipLine(TOO_DEEP_MESSAGE);
+      return;
+    }
     const end = found?.end ?? endOfLine(text, at);
     checkEventLength(end - at, lengthMax);
     const content = text.slice(at, end);
