@@ -13,10 +13,9 @@ export function hasInvocations(events: EventStream): boolean {
 export function* withInvocations(events: EventStream): EventStream {
   for (const event of events) {
     if (isHistoryError(event)) yield event;
-    else
-      yield* [
-        { ...event, time: null, type: "invoke" as const },
-        { ...event, time: null },
-      ];
+    else {
+      yield { ...event, time: null, type: "invoke" };
+      yield { ...event, time: null };
+    }
   }
 }

@@ -120,9 +120,7 @@ export function checkIsolation(
 /** Finds the anomalies that can be detected without searching for an order of the writes. */
 function findAnomalies(log: TransactionLog, graph: Graph): readonly Anomaly[] {
   const found = new Map<AnomalyKind, Anomaly>();
-  const add = (anomaly: Anomaly) => {
-    if (!found.has(anomaly.kind)) found.set(anomaly.kind, anomaly);
-  };
+  const add = (anomaly: Anomaly) => found.getOrInsert(anomaly.kind, anomaly);
   const repeating = new Set(log.versions.filter(({ writer }) => writer === SEVERAL_WRITERS).map(({ key }) => key));
   for (const { kind, transaction, key } of log.faults)
     if (kind !== "repeatedElement" || !repeating.has(key))
