@@ -18,15 +18,8 @@ export function renderJunit(result: CampaignResult): string {
   const own = (suite: string) => problems.filter((problem) => problem.suite === suite);
   const suites = result.suites.map((suite) => suiteElement(suite, result, own(suite.suite)));
   const others = problems.filter((problem) => result.suites.every(({ suite }) => suite !== problem.suite));
-  if (others.length > 0)
-    suites.push(
-      element(
-        "campaign",
-        others.map((problem) => problemCase(problem)),
-        0,
-        {},
-      ),
-    );
+  const otherCases = others.map((problem) => problemCase(problem));
+  if (others.length > 0) suites.push(element("campaign", otherCases, 0, {}));
   return [
     '<?xml version="1.0" encoding="UTF-8"?>',
     '<testsuites name="seatrial">',
@@ -41,11 +34,14 @@ export function renderJunit(result: CampaignResult): string {
  */
 const ERROR_CASES_MAX = 100;
 
+type Attributes = Readonly<Record<string, string | number | undefined>>;
+
 interface Case {
   readonly name: string;
-  /** The kind of element that says how the test case ended; empty if it passed. */
-  readonly outcome: "" | "failure" | "error" | "skipped";
-  readonly element: string;
+  /** The element that says how the test case ended. One that has passed has only its output, or no element. */
+  readonly outcome?: "system-out" | "failure" | "error" | "skipped";
+  readonly attributes?: Attributes;
+  readonly lines?: readonly string[];
   /** The place of the violated property, or else of the code that has failed. */
   readonly place?: string | undefined;
 }
@@ -81,29 +77,40 @@ function suiteElement(suite: SuiteResult, result: CampaignResult, problems: read
   return element(suite.suite, cases, suite.wallSeconds, { ...properties, tested: suite.tested });
 }
 
-function element(
-  suite: string,
-  cases: readonly Case[],
-  seconds: number,
-  properties: Readonly<Record<string, string | number | undefined>>,
-): string {
+function element(suite: string, cases: readonly Case[], seconds: number, properties: Attributes): string {
   const number = (outcome: Case["outcome"]) => cases.filter((each) => each.outcome === outcome).length;
-  const counts = `tests="${cases.length}" failures="${number("failure")}" errors="${number("error")}" skipped="${number("skipped")}"`;
-  const time = seconds.toFixed(3);
+  const counts = {
+    tests: cases.length,
+    failures: number("failure"),
+    errors: number("error"),
+    skipped: number("skipped"),
+  };
   return [
-    `  <testsuite name="${escapeXml(suite)}" ${counts} time="${time}">`,
+    `  ${openTag("testsuite", { name: suite, ...counts, time: seconds.toFixed(3) })}>`,
     "    <properties>",
     ...Object.entries(properties)
       .filter(([, value]) => value !== undefined)
-      .map(([name, value]) => `      <property name="${name}" value="${escapeXml(String(value))}"/>`),
+      .map(([name, value]) => `      ${openTag("property", { name, value })}/>`),
     "    </properties>",
-    ...cases.map(({ name, element, place }) => {
-      const attributes = Object.entries({ classname: suite, name, ...parsePlace(place), time: "0" });
-      const head = `    <testcase ${attributes.map(([key, value]) => `${key}="${escapeXml(value)}"`).join(" ")}`;
-      return element === "" ? `${head}/>` : `${head}>\n${element}\n    </testcase>`;
+    ...cases.map(({ name, outcome, attributes = {}, lines = [], place }) => {
+      const head = `    ${openTag("testcase", { classname: suite, name, ...parsePlace(place), time: 0 })}`;
+      if (outcome === undefined) return `${head}/>`;
+      const end = lines.length === 0 ? "/>" : `>${escapeXml(lines.join("\n"))}</${outcome}>`;
+      return `${head}>\n      ${openTag(outcome, attributes)}${end}\n    </testcase>`;
     }),
     "  </testsuite>",
   ].join("\n");
+}
+
+/** Returns a start tag without its closing bracket. */
+function openTag(name: string, attributes: Attributes): string {
+  const pairs = Object.entries(attributes).map(([key, value]) => ` ${key}="${escapeXml(String(value))}"`);
+  return `<${name}${pairs.join("")}`;
+}
+
+/** Returns a line such as `replay: COMMAND`, or none if there is no value. */
+function labelled(label: string, value: string | null | undefined): string[] {
+  return value === null || value === undefined ? [] : [`${label}: ${value}`];
 }
 
 function propertyCase(suite: SuiteResult, property: SuiteResult["properties"][number]): Case {
@@ -123,7 +130,7 @@ function propertyCase(suite: SuiteResult, property: SuiteResult["properties"][nu
   if (kind === "sometimes" && (suite.reached[id] ?? 0) === 0) return skippedCase(id, "never reached by these runs");
   if (required === true && (suite.reached[id] ?? 0) === 0) return skippedCase(id, "it had nothing to check");
   if (kind === "eventually" && lacksLiveness(suite)) return skippedCase(id, "no run had to meet it");
-  return { name: id, outcome: "", element: "" };
+  return { name: id };
 }
 
 /** JUnit has no verdict line, so a limited pass gets a skipped test case that CI servers list by its name. */
@@ -140,72 +147,61 @@ function pullRequestCases(result: CampaignResult): Case[] {
 }
 
 function skippedCase(name: string, why: string): Case {
-  return { name, outcome: "skipped", element: `      <skipped message="${escapeXml(why)}"/>` };
+  return { name, outcome: "skipped", attributes: { message: why } };
 }
 
 function problemCase({ kind, suite, message, remedy }: Problem, sample: readonly string[] = []): Case {
-  const details = remedy === undefined ? sample : [...sample, remedy];
+  const lines = remedy === undefined ? sample : [...sample, remedy];
   const name = suite === null ? message : `${suite}: ${message}`;
-  const end = details.length === 0 ? "/>" : `>${escapeXml(details.join("\n"))}</error>`;
-  return { name, outcome: "error", element: `      <error message="${escapeXml(name)}" type="${kind}"${end}` };
+  return { name, outcome: "error", attributes: { message: name, type: kind }, lines };
 }
 
-function passedCase(name: string, output: readonly string[]): Case {
-  return { name, outcome: "", element: `      <system-out>${escapeXml(output.join("\n"))}</system-out>` };
+function passedCase(name: string, lines: readonly string[]): Case {
+  return { name, outcome: "system-out", lines };
 }
 
 function findingCase(finding: SuiteResult["knownFindings"][number]): Case {
   const { id, properties, replay } = finding;
-  return passedCase(`reproduces the known finding ${id}`, [
-    describeFinding(finding),
-    `violates: ${properties.join(", ")}`,
-    ...(replay === null ? [] : [`replay: ${replay}`]),
-  ]);
+  const lines = [describeFinding(finding), `violates: ${properties.join(", ")}`, ...labelled("replay", replay)];
+  return passedCase(`reproduces the known finding ${id}`, lines);
 }
 
 /** Builds a skipped test case for a violation that the base revision has too, as for an expected failure. */
 function preexistingCase(violation: SuiteResult["violations"][number], index: number): Case {
   const { property, explanation, comparison = "", scenarioFile, replay } = violation;
-  const details = [
-    comparison,
-    ...(scenarioFile === null ? [] : [`counterexample: ${scenarioFile}`]),
-    ...(replay === null ? [] : [`replay: ${replay}`]),
-  ];
-  const element = `      <skipped type="pre-existing" message="${escapeXml(explanation)}">${escapeXml(details.join("\n"))}</skipped>`;
-  return { name: `pre-existing violation ${index + 1}: ${property}`, outcome: "skipped", element };
+  const lines = [comparison, ...labelled("counterexample", scenarioFile), ...labelled("replay", replay)];
+  const attributes = { type: "pre-existing", message: explanation };
+  return { name: `pre-existing violation ${index + 1}: ${property}`, outcome: "skipped", attributes, lines };
 }
 
 /** Builds one JUnit test case from all violations of a property. Each violation has a different cause. */
 function violationCase(violations: SuiteResult["violations"], suite: SuiteResult): Case {
-  const [first] = violations;
-  const details = violations.map(
-    ({ explanation, run, occurrences, replay, scenarioFile, comparison, story = [], notes = [] }) =>
-      [
-        explanation,
-        ...notes,
-        ...(comparison === undefined ? [] : [`counted as new: ${comparison}`]),
-        describeViolatedBounds(suite, run) ??
-          `runs that violate it: ${occurrences}${run === null ? "" : `, first ${run}`}`,
-        ...(scenarioFile === null ? [] : [`counterexample: ${scenarioFile}`]),
-        ...(replay === null ? [] : [`replay: ${replay}`]),
-        ...story,
-      ].join("\n"),
+  const lines = violations.flatMap(
+    ({ explanation, run, occurrences, replay, scenarioFile, comparison, story = [], notes = [] }, i) => [
+      ...(i === 0 ? [] : [""]),
+      explanation,
+      ...notes,
+      ...labelled("counted as new", comparison),
+      describeViolatedBounds(suite, run) ??
+        `runs that violate it: ${occurrences}${run === null ? "" : `, first ${run}`}`,
+      ...labelled("counterexample", scenarioFile),
+      ...labelled("replay", replay),
+      ...story,
+    ],
   );
-  const { property, explanation, checkedAt, place } = first!;
-  const element = `      <failure message="${escapeXml(explanation)}" type="${escapeXml(property)}">${escapeXml(details.join("\n\n"))}</failure>`;
-  return { name: property, outcome: "failure", element, place: checkedAt ?? place };
+  const { property, explanation, checkedAt, place } = violations[0]!;
+  const attributes = { message: explanation, type: property };
+  return { name: property, outcome: "failure", attributes, lines, place: checkedAt ?? place };
 }
 
 function undecidedCases({ unknown }: SuiteResult): Case[] {
   if (unknown.length === 0) return [];
-  const details = unknown
-    .flatMap(({ run, reason, replay }) => [
-      `${run === null ? "file of the corpus" : `run ${run}`}: ${reason}`,
-      ...(replay === undefined ? [] : [`replay: ${replay}`]),
-    ])
-    .join("\n");
-  const element = `      <error message="${unknown.length} undecided" type="undecided">${escapeXml(details)}</error>`;
-  return [{ name: "undecided runs", outcome: "error", element }];
+  const lines = unknown.flatMap(({ run, reason, replay }) => [
+    `${run === null ? "file of the corpus" : `run ${run}`}: ${reason}`,
+    ...labelled("replay", replay),
+  ]);
+  const attributes = { message: `${unknown.length} undecided`, type: "undecided" };
+  return [{ name: "undecided runs", outcome: "error", attributes, lines }];
 }
 
 function errorCase(
@@ -215,9 +211,8 @@ function errorCase(
   const isOfSearch = verification !== undefined && verification.sampled === undefined;
   const name = run === null ? "error in the corpus" : `error in ${isOfSearch ? "search" : "run"} ${run}`;
   const where = run === null || isOfSearch ? [] : [`run ${run}, scenario seed ${seed}`];
-  const details = [...where, message, ...(replay === null ? [] : [`replay: ${replay}`])].join("\n");
-  const element = `      <error message="${escapeXml(message.split("\n")[0]!)}" type="fault">${escapeXml(details)}</error>`;
-  return { name, outcome: "error", element };
+  const lines = [...where, message, ...labelled("replay", replay)];
+  return { name, outcome: "error", attributes: { message: message.split("\n")[0], type: "fault" }, lines };
 }
 
 /** Escapes XML text or an attribute. U+FFFD replaces characters that XML does not allow. */
