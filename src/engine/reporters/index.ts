@@ -16,11 +16,7 @@ interface Reporter {
 
 /** All file formats. To add one, write its module and add a row: `run` and `report` take their options from here. */
 export const REPORTERS = [
-  {
-    name: "json",
-    description: "write the whole result as JSON",
-    render: renderJson,
-  },
+  { name: "json", description: "write the whole result as JSON", render: renderJson },
   { name: "junit", description: "write JUnit XML, with one test case per property", render: renderJunit },
   {
     name: "markdown",

@@ -1,5 +1,5 @@
 import { describeAffected } from "../harness/edits/known-findings.ts";
-import type { KnownFindingRow } from "../harness/results/result.ts";
+import type { CampaignResult, KnownFindingRow } from "../harness/results/result.ts";
 import { findingCountsByNoun } from "../harness/results/search-results.ts";
 import { pluralize } from "../narration/numbers.ts";
 import { joinNames } from "../narration/text.ts";
@@ -26,4 +26,13 @@ export function describeFinding(finding: KnownFindingRow): string {
 /** Returns the title of a known finding, with the reason of a recorded bug, or else the versions that have the bug. */
 export function describeBug(finding: KnownFindingRow): string {
   return `${finding.title} (${finding.record === undefined ? describeAffected(finding) : finding.reference})`;
+}
+
+/**
+ * Returns the sentence that says how a job can go on despite violations that the user has not caused, and cannot be
+ * expected to fix. Returns null if no violation calls for it.
+ */
+export function describeRecording({ violations }: CampaignResult): string | null {
+  if (violations.every(({ cause }) => cause === undefined)) return null;
+  return "To let your job go on, add --known REASON to the replay command of each violation, and commit the record that it writes.";
 }

@@ -2,13 +2,7 @@ import { referenceLines } from "../checkers/decide.ts";
 import { describeOther, describeOthers, groupFailures } from "../harness/results/failure-groups.ts";
 import type { CampaignResult, SuiteResult, ViolationRow } from "../harness/results/result.ts";
 import { sentencesOf } from "../harness/results/violation-rows.ts";
-import {
-  isConditionError,
-  isContractError,
-  isExitCall,
-  isOutOfMemory,
-  isUnstoppableCall,
-} from "../harness/run/condition-error.ts";
+import { kindOfError } from "../harness/run/condition-error.ts";
 import { caveatsOf, footnotesOf } from "../harness/verdict/caveats.ts";
 import { describeBase } from "../harness/verdict/preexisting.ts";
 import { describeVerdict, runCountOf } from "../harness/verdict/statement.ts";
@@ -29,9 +23,8 @@ import {
   markdownCell,
   SHRINKING_STOPPED,
 } from "./format.ts";
-import { describeBug, describeOccurrences, nameOfFinding } from "./known-findings.ts";
+import { describeBug, describeOccurrences, describeRecording, nameOfFinding } from "./known-findings.ts";
 import { acceptanceOf, describePullRequest } from "./pull-request.ts";
-import { describeRecording } from "./recording.ts";
 import { summarizeProperties } from "./screen/properties.ts";
 import { describeBoundsOf, describeUntested } from "./screen/scope.ts";
 import { missedSituationsOf } from "./situations.ts";
@@ -263,18 +256,20 @@ function undecidedPart({ suite, unknown }: SuiteResult): string[] {
     .slice(1);
 }
 
+const ERROR_TITLES = {
+  contract: "Breach of the machine contract",
+  loop: "Endless loop",
+  exit: "Exit of the process",
+  condition: "Error in a condition or a client",
+  memory: "Lack of memory",
+  internal: "Internal error",
+};
+
 function errorPart(error: CampaignResult["faults"][number], result: CampaignResult): string[] {
   const { suite, run, seed, message, replay } = error;
-  const other = isUnstoppableCall(error)
-    ? "Endless loop"
-    : isExitCall(error)
-      ? "Exit of the process"
-      : "Error in a condition or a client";
-  const mistake = isContractError(error) ? "Breach of the machine contract" : other;
-  const kind = isConditionError(error) ? mistake : isOutOfMemory(error) ? "Lack of memory" : "Internal error";
   const where = run === null ? "a saved scenario" : `run ${run} (scenario seed ${seed})`;
   return [
-    `**${kind}** in ${text(suite)}${isVerification(result) ? "" : `, ${where}`}:`,
+    `**${ERROR_TITLES[kindOfError(error)]}** in ${text(suite)}${isVerification(result) ? "" : `, ${where}`}:`,
     ...codeBlock(truncate(message, 4 * TEXT_LENGTH_MAX).split("\n")),
     ...(replay === null ? [] : codeBlock([replay])),
   ];

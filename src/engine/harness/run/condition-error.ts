@@ -106,6 +106,15 @@ export function isConditionError(error: RunError): boolean {
   );
 }
 
+/** Returns the one kind under which reports list an error. */
+export function kindOfError(error: RunError) {
+  if (isContractError(error)) return "contract";
+  if (isUnstoppableCall(error)) return "loop";
+  if (isExitCall(error)) return "exit";
+  if (isConditionError(error)) return "condition";
+  return isOutOfMemory(error) ? "memory" : "internal";
+}
+
 /** Replaces an error's stack, which shows only seatrial's functions, by the place of the mistake if that is known. */
 export function withPlace<E extends Error>(error: E, place: string | null = null): E {
   return Object.assign(error, { stack: `${error}${place === null ? "" : `\n    at ${place}`}` });

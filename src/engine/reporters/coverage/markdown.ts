@@ -20,18 +20,7 @@ export function renderCoverageMarkdown(
   { baseline, sourceOf }: { readonly baseline?: CampaignResult | undefined; readonly sourceOf?: SourceOf } = {},
 ): string {
   const overview = coverageOverview(result, baseline);
-  const {
-    measures,
-    suites,
-    totals,
-    components,
-    componentMeasures: columns,
-    lists,
-    others,
-    unused,
-    comparison,
-    unmeasured,
-  } = overview;
+  const { measures, suites, totals, components, lists, others, unused, comparison, unmeasured } = overview;
   const blocks = ["### Coverage"];
   if (measures.length === 0) blocks.push("No suite has situations or rules.");
   else {
@@ -42,6 +31,7 @@ export function renderCoverageMarkdown(
   if (comparison !== null) blocks.push(comparison);
   blocks.push(...lists.map(renderList));
   if (components.length > 0) {
+    const columns = overview.componentMeasures;
     const rows = firstWithin(TABLE_BYTES_MAX, renderRows(components.slice(0, COMPONENTS_MAX), columns));
     const rest = describeOmitted(overview, rows.length);
     blocks.push([renderHead("largest gaps", columns), ...rows, ...(rest === null ? [] : [`| ${rest} |`])].join("\n"));

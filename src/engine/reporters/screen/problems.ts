@@ -1,14 +1,7 @@
 /** The lines that say why a campaign is undecided: unmet obligations, undecided runs and errors. */
 import { describeRun } from "../../harness/campaign/search-rows.ts";
 import type { CampaignResult, SuiteResult } from "../../harness/results/result.ts";
-import {
-  isConditionError,
-  isContractError,
-  isExitCall,
-  isOutOfMemory,
-  isUnstoppableCall,
-  OUT_OF_MEMORY_REMEDY,
-} from "../../harness/run/condition-error.ts";
+import { kindOfError, OUT_OF_MEMORY_REMEDY } from "../../harness/run/condition-error.ts";
 import { countErrors, type Problem, problemsOf } from "../../harness/verdict/verdict.ts";
 import { isVerification } from "../../harness/verdict/verification.ts";
 import { pluralize } from "../../narration/numbers.ts";
@@ -106,24 +99,15 @@ function errorSections({ faults, suites }: CampaignResult, layout: Layout, comma
     });
     return [layout.item(layout.paint.doubtful("?"), heading), ...lines].join("\n");
   };
-  const ofMachines = faults.filter(isContractError);
-  const ofLoops = faults.filter(isUnstoppableCall);
-  const ofExits = faults.filter(isExitCall);
-  const ofConditions = faults.filter(
-    (one) => isConditionError(one) && !isContractError(one) && !isUnstoppableCall(one) && !isExitCall(one),
-  );
-  const ofMemory = faults.filter(isOutOfMemory);
-  const internal = faults.filter((fault) => !isConditionError(fault) && !isOutOfMemory(fault));
+  const byKind = Object.groupBy(faults, kindOfError);
+  const { contract = [], condition = [], loop = [], exit = [], memory = [], internal = [] } = byKind;
+  const ofInternal = `${pluralize(internal.length, "internal error")} in a model, a property or seatrial`;
   return [
-    section(ofMachines, 1, `A breach of the machine contract ended ${count(ofMachines)}:`),
-    section(ofConditions, 1, `A mistake in a condition or a client ended ${count(ofConditions)}:`),
-    section(ofLoops, 1, `An endless loop ended ${count(ofLoops)}, and the campaign:`),
-    section(ofExits, 1, `A call that exits the process ended ${count(ofExits)}, and the campaign:`),
-    section(ofMemory, 1, `A lack of memory ended ${count(ofMemory)}. ${OUT_OF_MEMORY_REMEDY}:`),
-    section(
-      internal,
-      EXAMPLES_MAX,
-      `${pluralize(internal.length, "internal error")} in a model, a property or seatrial, not in the simulated system:`,
-    ),
+    section(contract, 1, `A breach of the machine contract ended ${count(contract)}:`),
+    section(condition, 1, `A mistake in a condition or a client ended ${count(condition)}:`),
+    section(loop, 1, `An endless loop ended ${count(loop)}, and the campaign:`),
+    section(exit, 1, `A call that exits the process ended ${count(exit)}, and the campaign:`),
+    section(memory, 1, `A lack of memory ended ${count(memory)}. ${OUT_OF_MEMORY_REMEDY}:`),
+    section(internal, EXAMPLES_MAX, `${ofInternal}, not in the simulated system:`),
   ];
 }

@@ -210,18 +210,11 @@ export function describeUntested({ suites, verdict }: CampaignResult): readonly 
       ? 0
       : missedSituationsOf(suite).filter((id) => !isRequired(suite, id)).length,
   );
-  const unexecuted = unexecutedFunctions(suites);
+  const unexecuted = unexecutedFunctions(suites).map(({ name }) => name);
   const areModels = suites.length > 0 && suites.every(({ tested }) => tested === "models");
   const beyond = isVerification({ suites }) ? "anything beyond the bounds" : "schedules and faults outside this sample";
   const parts = [
-    ...(unexecuted.length > 0
-      ? [
-          `your change of ${joinNames(
-            unexecuted.map(({ name }) => name),
-            3,
-          )}`,
-        ]
-      : []),
+    ...(unexecuted.length > 0 ? [`your change of ${joinNames(unexecuted, 3)}`] : []),
     areModels ? "the real software" : beyond,
     ...(missed > 0 ? [`${pluralize(missed, "rare situation")} that no run reached`] : []),
   ];

@@ -9,7 +9,7 @@ import { citedSourceOf } from "../../narration/sources.ts";
 import { joinNames, printable, truncate } from "../../narration/text.ts";
 import { sumBy } from "../../simulator/collections.ts";
 import { describeShrinking, describeViolated, formatSeconds, SHRINKING_STOPPED } from "../format.ts";
-import { describeRecording } from "../recording.ts";
+import { describeRecording } from "../known-findings.ts";
 import { type Layout, type NextStep, stepLine } from "./layout.ts";
 import { NAME_LENGTH_MAX } from "./properties.ts";
 
