@@ -21,25 +21,21 @@ import {
   targetField,
 } from "./fault-fields.ts";
 import type { Clog, Link, LinkDegradation } from "./link.ts";
-import { described, integer, Milliseconds, numberIn, optional, withDefault } from "./schema.ts";
+import { described, integer, Milliseconds, numberIn, optional, variant, withDefault } from "./schema.ts";
 import type { World } from "./world.ts";
-
-function kind<const K extends string, F extends Schema.Struct.Fields>(name: K, description: string, fields: F) {
-  return described(Schema.Struct({ kind: Schema.Literal(name), ...fields }), description);
-}
 
 /** A fault, as data. Reports and generated runs depend on the order of the kinds, so new kinds come last. */
 export const FaultSchema = Schema.Union([
-  kind("crash", "The power of the target's host fails. Writes that were not synced may be lost.", {
+  variant("crash", "The power of the target's host fails. Writes that were not synced may be lost.", {
     ...targetField,
     ...downtimeFields,
     torn: withDefault(Schema.Boolean, false, "Whether the first lost write is torn: a part of it stays on the disk."),
   }),
-  kind("kill", "The target dies and its host stays up. Unsynced writes stay in the page cache.", {
+  variant("kill", "The target dies and its host stays up. Unsynced writes stay in the page cache.", {
     ...targetField,
     ...downtimeFields,
   }),
-  kind("pause", "The target takes no step. Its clock runs on.", {
+  variant("pause", "The target takes no step. Its clock runs on.", {
     ...lastingTargetFields,
     goroutine: optional(
       Schema.Union([
@@ -53,11 +49,11 @@ export const FaultSchema = Schema.Union([
       "Whether the target then handles the waiting requests of clients before its timers and messages. Left out: all in the order of their arrival.",
     ),
   }),
-  kind("slow", "Each step of the target takes longer.", {
+  variant("slow", "Each step of the target takes longer.", {
     ...lastingTargetFields,
     stepUs: described(integer(1, 10_000_000), "How much longer, in microseconds."),
   }),
-  kind("partition", "The processes of `side` and all others do not hear each other.", {
+  variant("partition", "The processes of `side` and all others do not hear each other.", {
     ...startFields,
     ...durationFields,
     side: described(TargetNames, "Processes, roles or hosts."),
@@ -67,8 +63,11 @@ export const FaultSchema = Schema.Union([
       "`both`: neither side hears the other; `in`: `side` does not hear the others; `out`: the others do not hear `side`.",
     ),
   }),
-  kind("link", "One directed link loses, duplicates, reorders or delays messages.", { ...linkFields, ...noiseFields }),
-  kind("clog", "One directed link holds messages back and releases them when the fault ends.", {
+  variant("link", "One directed link loses, duplicates, reorders or delays messages.", {
+    ...linkFields,
+    ...noiseFields,
+  }),
+  variant("clog", "One directed link holds messages back and releases them when the fault ends.", {
     ...linkFields,
     messages: optional(
       TargetNames,
@@ -79,34 +78,34 @@ export const FaultSchema = Schema.Union([
       "Only the messages that are sent in this many milliseconds from the fault's start are held back. Later ones overtake them.",
     ),
   }),
-  kind("storm", "All links lose, duplicate, reorder or delay messages.", {
+  variant("storm", "All links lose, duplicate, reorder or delay messages.", {
     ...startFields,
     ...durationFields,
     ...noiseFields,
   }),
-  kind("slowDisk", "Each fsync of the target takes longer.", {
+  variant("slowDisk", "Each fsync of the target takes longer.", {
     ...lastingTargetFields,
     syncMs: described(Milliseconds, "How much longer, in milliseconds."),
   }),
-  kind(
+  variant(
     "fullDisk",
     "The target's disk is full. A program gets ENOSPC. Any other target stops at its next write, and starts again when there is room.",
     diskErrorFields,
   ),
-  kind(
+  variant(
     "corrupt",
     "A record on the target's disk is corrupted. The target crashes, a checksum reveals the damage, and the target never starts again. Injected only if the system must tolerate that loss. A program instead restarts with a damaged or truncated file.",
     targetField,
   ),
-  kind("clockRate", "The clocks of the target's host run at another rate.", {
+  variant("clockRate", "The clocks of the target's host run at another rate.", {
     ...lastingTargetFields,
     rate: described(numberIn(0.5, 2), "1.01 is 1 % fast."),
   }),
-  kind("clockJump", "The wall clock of the target's host jumps.", {
+  variant("clockJump", "The wall clock of the target's host jumps.", {
     ...targetField,
     byMs: described(numberIn(-3_600_000, 3_600_000), "How far it jumps, in milliseconds. Below 0: back."),
   }),
-  kind("partial", "Processes hear each other only within a group. Those in no group hear everyone.", {
+  variant("partial", "Processes hear each other only within a group. Those in no group hear everyone.", {
     ...startFields,
     ...durationFields,
     groups: described(
@@ -114,22 +113,22 @@ export const FaultSchema = Schema.Union([
       "Processes, roles or hosts. A process may be in several groups.",
     ),
   }),
-  kind(
+  variant(
     "refuse",
     "New messages from one process to another are refused, and the sender is told at once. Affects connections only.",
     linkFields,
   ),
-  kind(
+  variant(
     "hungDisk",
     "No fsync of the target returns before the fault ends. The target is up and accepts connections.",
     lastingTargetFields,
   ),
-  kind(
+  variant(
     "crashByFile",
     "Like `crash`, but each file on the disk loses its last unsynced writes independently of the others.",
     { ...targetField, ...downtimeFields },
   ),
-  kind(
+  variant(
     "terminate",
     "The target gets SIGTERM. Only a Node or Go program can handle it; any other process ends at once.",
     {
@@ -137,7 +136,7 @@ export const FaultSchema = Schema.Union([
       ...shutdownFields,
     },
   ),
-  kind(
+  variant(
     "rollingRestart",
     "Like `terminate`, for one process after the other: each when the one before is ready again.",
     {
@@ -146,7 +145,7 @@ export const FaultSchema = Schema.Union([
       ...shutdownFields,
     },
   ),
-  kind(
+  variant(
     "reset",
     "One TCP connection of the target is reset. Both ends stay up, and a new connection succeeds at once.",
     {
@@ -157,12 +156,12 @@ export const FaultSchema = Schema.Union([
       ),
     },
   ),
-  kind(
+  variant(
     "halfOpen",
     "An idle TCP connection that the target has opened is reset only at its other end, as by a load balancer. The target learns of it after the fault, and only if it writes or uses TCP keep-alive.",
     { ...connectionFields, ...durationFields },
   ),
-  kind("diskError", "File calls of a program fail with EIO.", {
+  variant("diskError", "File calls of a program fail with EIO.", {
     ...diskErrorFields,
     calls: withDefault(Schema.Literals(["sync", "write", "read"]), "sync", "The calls that fail."),
   }),

@@ -6,6 +6,15 @@ export function described<S extends Schema.Top>(schema: S, description: string):
   return schema.annotate({ description });
 }
 
+/** A described member of a union whose members are told apart by their field `kind`. */
+export function variant<const K extends string, F extends Schema.Struct.Fields>(
+  kind: K,
+  description: string,
+  fields: F,
+) {
+  return described(Schema.Struct({ kind: Schema.Literal(kind), ...fields }), description);
+}
+
 /** A described field that may be left out, and has no default. */
 export function optional<S extends Schema.Top>(schema: S, description: string) {
   return Schema.optionalKey(described(schema, description));

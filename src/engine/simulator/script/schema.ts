@@ -1,7 +1,7 @@
 /** The schedule `script`, which lists the events of a run one by one. Walks and `verify` write their counterexamples so. */
 import * as Schema from "effect/Schema";
 import { FAULT_KINDS, type Fault } from "../fault-kinds.ts";
-import { described, integer, Milliseconds, numberIn, optional, withDefault } from "../schema.ts";
+import { described, integer, Milliseconds, numberIn, optional, variant, withDefault } from "../schema.ts";
 
 const Count = integer(0, 1_000_000);
 
@@ -44,12 +44,8 @@ const nthField = {
   nth: optional(integer(1, 1_000_000), "Which of several equal messages is meant. Left out: the oldest."),
 };
 
-function event<const K extends string, F extends Schema.Struct.Fields>(kind: K, description: string, fields: F) {
-  return described(Schema.Struct({ kind: Schema.Literal(kind), ...fields }), description);
-}
-
 const ScriptEventSchema = Schema.Union([
-  event("deliver", "A message arrives.", {
+  variant("deliver", "A message arrives.", {
     from: described(Schema.String, SENDER),
     to: described(Schema.String, RECEIVER),
     message: described(Schema.Json, MESSAGE),
@@ -58,33 +54,33 @@ const ScriptEventSchema = Schema.Union([
     duplicate: optional(Schema.Boolean, "Whether it is a copy of a message that has arrived before."),
     ...interruption,
   }),
-  event("timer", "A timer fires, as soon as its shortest duration is over.", {
+  variant("timer", "A timer fires, as soon as its shortest duration is over.", {
     ...processField,
     name: described(Schema.String, "The name of the timer."),
     ...interruption,
   }),
-  event("operation", "An operation of the workload happens now, whatever its `atMs` says.", {
+  variant("operation", "An operation of the workload happens now, whatever its `atMs` says.", {
     index: described(Count, "The position of the operation in the workload, from 0."),
     ...interruption,
   }),
-  event("restart", "A process that is down starts again.", { ...processField, ...interruption }),
+  variant("restart", "A process that is down starts again.", { ...processField, ...interruption }),
   described(Schema.Struct({ ...crashFields, ...processField }), "A process stops between two steps."),
-  event("lose", "Messages in flight are lost: one, or without further fields all of them.", {
+  variant("lose", "Messages in flight are lost: one, or without further fields all of them.", {
     from: optional(Schema.String, SENDER),
     to: optional(Schema.String, RECEIVER),
     message: optional(Schema.Json, MESSAGE),
     ...nthField,
   }),
-  event("reset", 'The connection between two processes breaks, in a simulation with `connected: "tcp"`.', {
+  variant("reset", 'The connection between two processes breaks, in a simulation with `connected: "tcp"`.', {
     ...processField,
     peer: described(Schema.String, "The id of the process at the other end."),
   }),
-  event("clockJump", "The wall clock of a process jumps.", {
+  variant("clockJump", "The wall clock of a process jumps.", {
     ...processField,
     byMs: described(numberIn(-3_600_000, 3_600_000), "How far it jumps, in milliseconds. Below 0: back."),
   }),
-  event("wait", "Time passes.", { ms: described(Milliseconds, "How long, in milliseconds.") }),
-  event("start", "As the first event: the choices that the processes make when they first start.", choosesField),
+  variant("wait", "Time passes.", { ms: described(Milliseconds, "How long, in milliseconds.") }),
+  variant("start", "As the first event: the choices that the processes make when they first start.", choosesField),
 ]);
 
 export const ScriptSchema = described(
