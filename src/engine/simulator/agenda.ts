@@ -11,7 +11,6 @@ export interface ScheduledItem {
 
 /** The event queue of a simulation. It holds all scheduled items, and decides which one happens next. */
 export interface Agenda<P extends ScheduledItem> {
-  readonly size: number;
   /** The current virtual time, at which the last item taken happened. It never goes back. */
   readonly now: Micros;
   /** The time for which the last item taken was scheduled. Earlier than `now` if the item was delayed. */

@@ -71,7 +71,7 @@ export class FaultPoints {
       if (point.edge !== edge && effect.kind !== "print") continue;
       if (!this.#matches(point, process, effect)) continue;
       if (--armed.left > 0) continue;
-      this.#disarm(armed);
+      this.#armed = this.#armed.filter((other) => other !== armed);
       point.fire(process);
     }
   }
@@ -96,10 +96,6 @@ export class FaultPoints {
       if (!point.words.every((word) => words.includes(word))) return false;
     }
     return point.detail === null || this.#isCalled(effect, point.detail);
-  }
-
-  #disarm(armed: object): void {
-    this.#armed = this.#armed.filter((other) => other !== armed);
   }
 
   #isCalled(effect: Event, detail: string): boolean {

@@ -42,7 +42,7 @@ describe("partial", () => {
   });
 
   test("finds no target if all processes share a group", () => {
-    expect(runToys(GREETING, [partial([...IDS])], 20).faults.struck.size).toBe(0);
+    expect(runToys(GREETING, [partial([...IDS])], 20).world.faultTally.begun.size).toBe(0);
   });
 });
 
@@ -51,10 +51,10 @@ describe("refuse", () => {
   const ASKING = { a: { onBoot: [setTimer("ask", 10_000)], onTimer: { ask: [send("b", "ask", 1)] } }, b: {} };
 
   test("the sender hears of it after a round trip, and the message does not arrive", () => {
-    const { journal, faults } = runToys(ASKING, [REFUSE], 40, { connected: true });
+    const { journal, world } = runToys(ASKING, [REFUSE], 40, { connected: true });
     expect(journal.of("a")).toContain("12 receive refused1 from b");
     expect(journal.texts("b", /receive/)).toEqual([]);
-    expect([...faults.struck]).toEqual([["refuse", 1]]);
+    expect([...world.faultTally.begun]).toEqual([["refuse", 1]]);
   });
 
   test("ends", () => {
@@ -63,7 +63,7 @@ describe("refuse", () => {
   });
 
   test("finds no target without connections", () => {
-    expect(runToys(ASKING, [REFUSE], 40).faults.struck.size).toBe(0);
+    expect(runToys(ASKING, [REFUSE], 40).world.faultTally.begun.size).toBe(0);
   });
 });
 
@@ -138,10 +138,10 @@ describe("hungDisk", () => {
 test("crashByFile: the host restarts with all synced writes", () => {
   const config: ToyConfig = { onBoot: [setTimer("w", 2000)], onTimer: { w: [putSync(1), put(2)] } };
   const crash: Fault = { kind: "crashByFile", atMs: 5, target: "a", downMs: 10 };
-  const { journal, faults } = runToys({ a: config }, [crash], 16);
+  const { journal, world } = runToys({ a: config }, [crash], 16);
   expect(journal.of("a").filter((line) => line.includes("boot"))).toEqual([
     "0 boot",
     expect.stringMatching(/^15 boot 1/),
   ]);
-  expect([...faults.struck]).toEqual([["crashByFile", 1]]);
+  expect([...world.faultTally.begun]).toEqual([["crashByFile", 1]]);
 });

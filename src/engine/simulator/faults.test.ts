@@ -88,12 +88,12 @@ describe("crash", () => {
   });
 
   test("finds no target if the process is down", () => {
-    const { faults, journal } = runToys(
+    const { world, journal } = runToys(
       { a: {} },
       [CRASH, { ...CRASH, atMs: 10 }, { ...CRASH, atMs: 11, target: "first" }],
       100,
     );
-    expect(faults.struck.get("crash")).toBe(1);
+    expect(world.faultTally.begun.get("crash")).toBe(1);
     expect(journal.of("a")).toEqual(["0 boot", "5 crash", "25 boot"]);
   });
 });
@@ -398,7 +398,7 @@ describe("partition", () => {
   });
 
   test("finds no target if all processes are on one side", () => {
-    const { faults } = runToys(
+    const { world } = runToys(
       CONFIGS,
       [
         { ...CUT, side: ["a", "b", "c"] },
@@ -406,7 +406,7 @@ describe("partition", () => {
       ],
       20,
     );
-    expect(faults.struck.size).toBe(0);
+    expect(world.faultTally.begun.size).toBe(0);
   });
 });
 
@@ -467,7 +467,7 @@ describe("link", () => {
   });
 
   test("finds no target between a process and itself, or a process that does not exist", () => {
-    const { faults } = runToys(
+    const { world } = runToys(
       CONFIGS,
       [
         { ...LINK, to: "a" },
@@ -475,7 +475,7 @@ describe("link", () => {
       ],
       20,
     );
-    expect(faults.struck.size).toBe(0);
+    expect(world.faultTally.begun.size).toBe(0);
   });
 });
 
@@ -653,11 +653,11 @@ describe("corrupt", () => {
 
   test("does nothing if the system need not survive the loss", () => {
     const faults = ["a", "b", "a", "c"].map((target, i): Fault => ({ ...CORRUPT, atMs: 5 + i, target }));
-    const { world, faults: injector } = runToys({ a: {}, b: {}, c: {} }, faults, 3000, { losses: 2 });
+    const { world } = runToys({ a: {}, b: {}, c: {} }, faults, 3000, { losses: 2 });
     expect(world.processes.map(({ status }) => status)).toEqual(["dead", "dead", "up"]);
-    expect(injector.struck.get("corrupt")).toBe(2);
+    expect(world.faultTally.begun.get("corrupt")).toBe(2);
     const none = runToys({ a: {} }, [CORRUPT], 3000, { losses: 0 });
-    expect([none.world.process("a").status, none.faults.struck.size]).toEqual(["up", 0]);
+    expect([none.world.process("a").status, none.world.faultTally.begun.size]).toEqual(["up", 0]);
   });
 
   test("affects a process that is down, which then never starts again", () => {
@@ -768,7 +768,7 @@ describe("heal", () => {
         network: { loss: 0.5, duplicate: 0.5, reorder: 0.5 },
       },
     );
-    expect(faults.struck.size).toBe(11);
+    expect(world.faultTally.begun.size).toBe(11);
     expect(world.processes.map(({ status }) => status)).toEqual(["up", "down", "down", "up", "down"]);
     faults.heal([]);
     world.run(500_000);
@@ -856,6 +856,6 @@ describe("the injector", () => {
     ]);
     world.start();
     world.run(100_000);
-    expect([told, Object.fromEntries(faults.struck)]).toEqual([["pause", "kill"], { pause: 1, kill: 1 }]);
+    expect([told, Object.fromEntries(world.faultTally.begun)]).toEqual([["pause", "kill"], { pause: 1, kill: 1 }]);
   });
 });

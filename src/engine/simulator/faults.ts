@@ -39,8 +39,6 @@ export class FaultInjector<T extends MachineTypes> {
   readonly #world: World<T>;
   readonly #active = new Set<HealFault>();
   #healed = false;
-  /** How many faults were injected, by kind. A fault that finds no target does not count. */
-  readonly struck = new Map<Fault["kind"], number>();
   /** For each scheduled fault whose time or point has come, by its index: whether it has found a target. */
   readonly attempts = new Map<number, boolean>();
   /** The indexes of the names in `stayDown` whose processes the heal has restarted anyway. */
@@ -122,7 +120,6 @@ export class FaultInjector<T extends MachineTypes> {
       return null;
     }
     const { affected, heal } = injected;
-    this.struck.set(fault.kind, (this.struck.get(fault.kind) ?? 0) + 1);
     const waiting = { kind: fault.kind, targets: affected.targets };
     if (needsCall(fault)) world.faultTally.waiting.add(waiting);
     world.faultBegins(fault.kind, !needsCall(fault));

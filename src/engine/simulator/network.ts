@@ -212,7 +212,7 @@ export class Network<T extends MachineTypes> {
    * Resets the connections of a process that has exited, as the kernel does if the host is still up. Peers get the
    * reset after the messages that the process had already sent.
    */
-  hangUp(ended: Process<T>, processes: Iterable<Process<T>>, inbox: readonly T["message"][] = []): void {
+  hangUp(ended: Process<T>, processes: Iterable<Process<T>>, inbox: readonly T["message"][]): void {
     if (this.tcp !== null) {
       for (const reset of this.resets) if (reset.process === ended) this.resets.delete(reset);
       this.tcp.hangUp(ended.index);

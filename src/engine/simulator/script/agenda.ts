@@ -154,10 +154,6 @@ export class ScriptedAgenda<T extends MachineTypes> implements Agenda<WorldEvent
     for (const { disk } of world.processes) disk.isInstant = true;
   }
 
-  get size(): number {
-    return this.#byTime?.size ?? new Set([...this.messages, ...this.#deadlines]).size;
-  }
-
   push(dueUs: Micros, event: WorldEvent<T>): void {
     if (this.#byTime !== null) this.#byTime.push(dueUs, event);
     else if (event.kind === EVENT.deliver) this.#pushMessage(dueUs, event);
