@@ -94,72 +94,53 @@ export function createLineWriter(
   concealed: System<MachineTypes>["concealed"],
   write: Write,
 ): LineWriter {
-  return format.json ? new JsonLines(concealed, write) : new TextLines(format, write);
+  return format.json ? jsonLines(concealed, write) : textLines(format, write);
 }
 
 type Write = (line: string) => void;
 
-class JsonLines implements LineWriter {
-  count = 0;
-  readonly leftOut = 0;
-  readonly #concealed: System<MachineTypes>["concealed"];
-  readonly #write: Write;
-
-  constructor(concealed: System<MachineTypes>["concealed"], write: Write) {
-    this.#concealed = concealed;
-    this.#write = write;
-  }
-
-  take({ event, atUs, process, hash, what, text }: TraceEntry, lines: readonly NarratedLine[]): void {
-    const data = what.kind === "words" ? EVENT_WORDS : what;
-    const fields =
-      what.kind === "step" ? what.input : what.kind === "effect" ? what.effect : { ...data, text: text().trim() };
-    const place = { event, atUs, process: process?.id ?? null, hash: hash.toString(16).padStart(8, "0") };
-    this.count++;
-    const printed = lines.flatMap(({ output }) => output ?? []);
-    const line = JSON.stringify({ ...place, ...fields, ...(printed.length === 0 ? {} : { printed }) }, this.#concealed);
-    // Escape again, because JSON.stringify leaves some characters that a terminal would interpret.
-    this.#write(printable(line));
-  }
-
-  end(): void {}
+function jsonLines(concealed: System<MachineTypes>["concealed"], write: Write) {
+  return {
+    count: 0,
+    leftOut: 0,
+    take({ event, atUs, process, hash, what, text }: TraceEntry, lines: readonly NarratedLine[]): void {
+      const data = what.kind === "words" ? EVENT_WORDS : what;
+      const fields =
+        what.kind === "step" ? what.input : what.kind === "effect" ? what.effect : { ...data, text: text().trim() };
+      const place = { event, atUs, process: process?.id ?? null, hash: hash.toString(16).padStart(8, "0") };
+      this.count++;
+      const printed = lines.flatMap(({ output }) => output ?? []);
+      const line = JSON.stringify({ ...place, ...fields, ...(printed.length === 0 ? {} : { printed }) }, concealed);
+      // Escape again, because JSON.stringify leaves some characters that a terminal would interpret.
+      write(printable(line));
+    },
+    end() {},
+  };
 }
 
 /** Writes a trace as text. Folds consecutive identical lines into one, with a repeat count. */
-class TextLines implements LineWriter {
-  count = 0;
-  leftOut = 0;
-  readonly #format: LineFormat;
-  readonly #write: Write;
-  readonly #columns: ColumnFormatter;
-  #last: { readonly line: NarratedLine; readonly atUs: number; times: number } | null = null;
-
-  constructor(format: LineFormat, write: Write) {
-    this.#format = format;
-    this.#write = write;
-    this.#columns = new ColumnFormatter(format.width);
-  }
-
-  take({ atUs }: TraceEntry, lines: readonly NarratedLine[]): void {
-    for (const one of lines) {
-      if (one.weight === WEIGHT.plumbing && !this.#format.all) {
-        this.leftOut++;
-        continue;
+function textLines({ all, width }: LineFormat, write: Write) {
+  const columns = new ColumnFormatter(width);
+  let last: { readonly line: NarratedLine; readonly atUs: number; times: number } | null = null;
+  return {
+    count: 0,
+    leftOut: 0,
+    take({ atUs }: TraceEntry, lines: readonly NarratedLine[]): void {
+      for (const one of lines) {
+        if (one.weight === WEIGHT.plumbing && !all) this.leftOut++;
+        else if (last !== null && last.line.what === one.what && actorsOf(last.line) === actorsOf(one)) last.times++;
+        else {
+          this.end();
+          last = { line: one, atUs, times: 1 };
+        }
       }
-      const last = this.#last;
-      if (last !== null && last.line.what === one.what && actorsOf(last.line) === actorsOf(one)) last.times++;
-      else {
-        this.end();
-        this.#last = { line: one, atUs, times: 1 };
-      }
-    }
-  }
-
-  end(): void {
-    if (this.#last === null) return;
-    const { line, atUs, times } = this.#last;
-    this.#last = null;
-    this.count++;
-    this.#write(this.#columns.line(timeText(atUs), line, times, line.output !== undefined));
-  }
+    },
+    end(): void {
+      if (last === null) return;
+      const { line, atUs, times } = last;
+      last = null;
+      this.count++;
+      write(columns.line(timeText(atUs), line, times, line.output !== undefined));
+    },
+  };
 }

@@ -84,12 +84,9 @@ export function withBlockHits(
   { go }: FileCoverage,
   hitsOf: (hits: number, i: number) => number,
 ): Pick<FileCoverage, "go"> {
-  return go === undefined
-    ? {}
-    : {
-        go: {
-          ...go,
-          blocks: go.blocks.map(([a, b, c, d, statements, hits], i) => [a, b, c, d, statements, hitsOf(hits, i)]),
-        },
-      };
+  if (go === undefined) return {};
+  const blocks = go.blocks.map(
+    ([a, b, c, d, statements, hits], i) => [a, b, c, d, statements, hitsOf(hits, i)] as const,
+  );
+  return { go: { ...go, blocks } };
 }

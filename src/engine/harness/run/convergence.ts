@@ -12,7 +12,7 @@ import { DEFAULT_SETTLE } from "../suite/run-hooks.ts";
 import type { Operation, Scenario } from "../suite/scenario.ts";
 import type { AnySuite } from "../suite/suite.ts";
 import type { Driver } from "./driver.ts";
-import { LateProbes } from "./late-probes.ts";
+import { checkLateProbes } from "./late-probes.ts";
 import type { Monitors, Pending } from "./monitors.ts";
 
 /**
@@ -55,7 +55,7 @@ export class Convergence<T extends MachineTypes> {
     yield* driver.runWhile(() => faults.supervisor.isDeploying, Number.POSITIVE_INFINITY);
     const healedUs = world.now;
     if (this.#scenario.phases.lateProbes === true && this.#suite.unprobed !== undefined)
-      yield* new LateProbes(this.#suite, this.#scenario, driver, this.#monitors).check(() => this.#probe());
+      yield* checkLateProbes(this.#suite, this.#scenario, driver, this.#monitors, () => this.#probe());
     for (;;) {
       const exemption = yield* this.#wait(healedUs);
       if (exemption !== null || !driver.isRunning()) return exemption;

@@ -2,7 +2,8 @@
 import type { MachineTypes, Micros } from "../../../../models/kernel/index.ts";
 import { type Remark, remark } from "../../checkers/remarks.ts";
 import { pluralize } from "../../narration/numbers.ts";
-import type { Agenda } from "../../simulator/agenda.ts";
+import { type Agenda, TimedAgenda } from "../../simulator/agenda.ts";
+import { ChosenAgenda, pctChooser, randomChooser, replayChooser } from "../../simulator/chooser.ts";
 import { armFaultPoint, type FaultInjector } from "../../simulator/faults.ts";
 import type { WorldEvent } from "../../simulator/process.ts";
 import { type Director, IN_FLIGHT_MAX, ScriptedAgenda } from "../../simulator/script/agenda.ts";
@@ -14,7 +15,6 @@ import type { AnySuite } from "../suite/suite.ts";
 import type { Driver } from "./driver.ts";
 import type { Monitors } from "./monitors.ts";
 import type { MissedAction } from "./run-result.ts";
-import { agendaOf } from "./schedules.ts";
 
 const TOO_MANY_MESSAGES = `the script was not played to its end: more than ${IN_FLIGHT_MAX} messages were in flight`;
 
@@ -110,6 +110,23 @@ export class FaultPhase<T extends MachineTypes> {
     );
     const losses = injector.refusedLosses.map((index) => ({ list: "stayDown", index, cause: "noTarget" }) as const);
     return [...faults, ...operations, ...skipped, ...losses];
+  }
+}
+
+/** Creates the agenda that chooses the events of a run as the scenario's schedule says. */
+function agendaOf<T extends MachineTypes>(scenario: Scenario, director: Director<T>): Agenda<WorldEvent<T>> {
+  const { schedule, seed } = scenario;
+  switch (schedule.kind) {
+    case "timed":
+      return new TimedAgenda();
+    case "pct":
+      return new ChosenAgenda(pctChooser(seed, schedule.depth, schedule.steps), schedule.windowMs * 1000);
+    case "random":
+      return new ChosenAgenda(randomChooser(seed), schedule.windowMs * 1000);
+    case "replay":
+      return new ChosenAgenda(replayChooser(schedule.choices), schedule.windowMs * 1000);
+    case "script":
+      return new ScriptedAgenda(schedule.allows, director);
   }
 }
 

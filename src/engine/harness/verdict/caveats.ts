@@ -23,19 +23,7 @@ const SENTENCES_MAX = 5;
  */
 export function caveatsOf(result: CampaignResult, isBrief = false): readonly string[] {
   const { suites } = result;
-  if (isBrief)
-    return briefLinesOf(
-      suites.flatMap((suite) =>
-        [
-          ...derivedRemarks(suite, result),
-          ...campaignRemarks(suite),
-          ...(suite.verification ? [] : countedRemarks(suite)),
-        ].map((one) => ({
-          ...one,
-          ...(suites.length > 1 && { suite: suite.suite }),
-        })),
-      ),
-    );
+  if (isBrief) return briefLinesOf(suites.flatMap((suite) => briefRemarks(suite, result)));
   const sentences = suites.flatMap((suite) => [
     ...(suite.campaign === undefined ? [] : [`${suite.suite}: ${suite.campaign}.`]),
     ...derivedRemarks(suite, result).map(({ kind, sentence }) =>
@@ -49,6 +37,12 @@ export function caveatsOf(result: CampaignResult, isBrief = false): readonly str
 /** Returns the remarks that a user cannot act on. Reports print them below the results. */
 export function footnotesOf({ suites }: Pick<CampaignResult, "suites">): readonly string[] {
   return fullLinesOf(suites.flatMap((suite) => countedSentences(suite, (kind) => kind === "property/blind-spot")));
+}
+
+function briefRemarks(suite: SuiteResult, result: CampaignResult) {
+  const counted = suite.verification ? [] : countedRemarks(suite);
+  const remarks = [...derivedRemarks(suite, result), ...campaignRemarks(suite), ...counted];
+  return result.suites.length > 1 ? remarks.map((one) => ({ ...one, suite: suite.suite })) : remarks;
 }
 
 function remarksOnEnd({ shard, stoppedBy, suites, faults }: CampaignResult): readonly Remark[] {
