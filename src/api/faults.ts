@@ -5,7 +5,7 @@ import { type Arbitrary, fc } from "../engine/harness/suite/fast-check.ts";
 import type { Profile } from "../engine/harness/suite/suite.ts";
 import type { Fault } from "../engine/simulator/faults.ts";
 import { type ClientOperation, requestsTo } from "./clients/operations.ts";
-import { withFailovers } from "./failovers.ts";
+import { outageOf, withFailovers } from "./failovers.ts";
 import { type FaultFreeRun, faultPointsIn } from "./fault-points.ts";
 
 /** The processes and the kinds of fault that a generated run may use. */
@@ -52,11 +52,7 @@ export function requestsAndFaults(
       clock: fc.record({ driftMax: clockDriftMax }),
       schedule,
     })
-    .map(({ workload, faults, ...rest }) => ({
-      ...rest,
-      workload,
-      faults: inTimeOrder(faults, chaosMs),
-    }));
+    .map(({ workload, faults, ...rest }) => ({ ...rest, workload, faults: inTimeOrder(faults, chaosMs) }));
 }
 
 function faultsOf(scope: FaultScope, chaosMs: number, faultsMax: number): Arbitrary<readonly Fault[]> {
@@ -167,9 +163,6 @@ function restartApart(
     })
     .map(({ order, cutOff, kind, durationMs, times }) => [
       { kind: "partition", atMs: 0, durationMs, direction: "both", side: order.slice(0, cutOff) },
-      ...order.slice(cutOff).map((target, i): Fault => {
-        const restart = { ...times[i]!, target };
-        return kind === "kill" ? { kind, ...restart } : { kind, ...restart, torn: false };
-      }),
+      ...order.slice(cutOff).map((target, i) => outageOf(kind, target, times[i]!.atMs, times[i]!.downMs)),
     ]);
 }

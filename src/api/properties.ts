@@ -5,8 +5,7 @@ import type { ProcessView } from "../engine/simulator/system.ts";
 import { type ClientHistory, type HistoryContext, historyOf, watchHistory } from "./clients/history.ts";
 import { ResultReader } from "./condition-results.ts";
 import { type SampledCondition, sampleOf } from "./condition-samples.ts";
-import type { Deferred, NoCall } from "./conditions.ts";
-import { checkCondition, evaluateCondition, FailedAssertion } from "./conditions.ts";
+import { checkCondition, type Deferred, evaluateCondition, FailedAssertion, type NoCall } from "./conditions.ts";
 import { placeOfCall } from "./contract/places.ts";
 
 /**
@@ -59,17 +58,7 @@ export function always<T extends MachineTypes>(
   holds: ConditionOrAssertion<T>,
   ...more: unknown[]
 ): Property<T> {
-  const reader = readerOf(always, name, holds, more);
-  return {
-    id: name,
-    creation: new Error(),
-    kind: "always",
-    source: `${name} (always)`,
-    dependsOn: "state",
-    hasCondition: true,
-    conditions: [holds],
-    monitor: (context) => monitorCondition(context, "always", name, holds, reader),
-  };
+  return conditionProperty("always", name, holds, readerOf(always, name, holds, more));
 }
 
 export function eventually<T>(...none: NoCall): Deferred<T>;
@@ -81,16 +70,24 @@ export function eventually<T>(...none: NoCall): Deferred<T>;
  */
 export function eventually<T extends MachineTypes>(name: string, holds: Condition<T>): Property<T>;
 export function eventually<T extends MachineTypes>(name: string, holds: Condition<T>, ...more: unknown[]): Property<T> {
-  const reader = readerOf(eventually, name, holds, more);
+  return conditionProperty("eventually", name, holds, readerOf(eventually, name, holds, more));
+}
+
+function conditionProperty<T extends MachineTypes>(
+  kind: "always" | "eventually",
+  name: string,
+  holds: ConditionOrAssertion<T>,
+  reader: ResultReader,
+): Property<T> {
   return {
     id: name,
     creation: new Error(),
-    kind: "eventually",
-    source: `${name} (eventually)`,
+    kind,
+    source: `${name} (${kind})`,
     dependsOn: "state",
     hasCondition: true,
     conditions: [holds],
-    monitor: (context) => monitorCondition(context, "eventually", name, holds, reader),
+    monitor: (context) => monitorCondition(context, kind, name, holds, reader),
   };
 }
 

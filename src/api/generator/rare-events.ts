@@ -55,9 +55,14 @@ export class EventCounts {
   #count(event: Effect<MachineTypes> | PrintedLine, process: ProcessId, scenario: Scenario): void {
     const words = wordsOf(event).slice(0, WORDS_MAX);
     const key = `${event.kind} ${words}`;
-    if (!this.#events.has(key))
-      this.#events.set(key, { effect: event.kind, words, processes: new Set(), scenarios: new Set(), count: 0 });
-    const seen = this.#events.get(key)!;
+    const create = (): SeenEvent => ({
+      effect: event.kind,
+      words,
+      processes: new Set(),
+      scenarios: new Set(),
+      count: 0,
+    });
+    const seen = this.#events.getOrInsertComputed(key, create);
     seen.processes.add(process);
     seen.scenarios.add(scenario);
     seen.count++;

@@ -1,5 +1,4 @@
-import type { MachineTypes } from "../../../models/kernel/index.ts";
-import { isObject } from "../../../models/kernel/index.ts";
+import { isObject, type MachineTypes } from "../../../models/kernel/index.ts";
 import type { Call, LinearizabilityEvidence, SequentialModel } from "../../engine/checkers/history.ts";
 import { findEarlierCall } from "../../engine/checkers/linearizability/conflict.ts";
 import { checkLinearizability } from "../../engine/checkers/linearizability.ts";

@@ -1,7 +1,6 @@
 import type { MachineTypes, ProcessId } from "../../../models/kernel/index.ts";
 import type { Property } from "../../engine/checkers/property.ts";
-import type { ProgramState } from "../../engine/harness/suite/sandbox.ts";
-import { isProgramConfig } from "../../engine/harness/suite/sandbox.ts";
+import { isProgramConfig, type ProgramState } from "../../engine/harness/suite/sandbox.ts";
 import { quoteValue, truncate } from "../../engine/narration/text.ts";
 import type { Deferred, NoCall } from "../conditions.ts";
 import { type RunningProcess, runningProcesses } from "../properties.ts";

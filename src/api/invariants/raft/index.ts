@@ -11,7 +11,6 @@ import { leaderDeposedWithEntriesInFlight } from "../../../../properties/raft/so
 import { twoLeadersAtOnce } from "../../../../properties/raft/sometimes/two-leaders-at-once.ts";
 import { stateMachineSafetyOfEntries } from "../../../../properties/raft/state-machine-safety.ts";
 import type { Property } from "../../../engine/checkers/property.ts";
-import { ConditionError } from "../../../engine/harness/run/condition-error.ts";
 import type { System } from "../../../engine/simulator/system.ts";
 import { type RaftMember, resolveRole } from "../../../raft-suites/members/raft-members.ts";
 import { runningProcesses } from "../../properties.ts";
@@ -22,7 +21,7 @@ import { oneChangeAtATime, voterAdded, voterRemoved, votersAgree, votersConverge
 import { observeRaft } from "./properties.ts";
 import { committedByQuorum, electedByVoters } from "./quorums.ts";
 import { replacedEntriesStayRemoved, snapshotSituation, snapshotsAreCommitted, statesAgree } from "./snapshots.ts";
-import { type RaftOption, type RaftReader, raftReaders } from "./status.ts";
+import { type RaftOption, type RaftReader, raftReaders, statusIfReadable } from "./status.ts";
 
 /**
  * The property that a member's term never decreases while it runs. Across a restart, it only requires terms that the
@@ -151,18 +150,11 @@ export function raftResolver<T extends MachineTypes>(option: RaftOption<T>): Sys
   const readers = raftReaders(option);
   return (target, processes) => {
     const [role = "", name] = target.split(":");
-    const read = readers.find(({ group }) => name === undefined || group === name)?.read;
-    if (read === undefined) return null;
+    const reader = readers.find(({ group }) => name === undefined || group === name);
+    if (reader === undefined) return null;
     const members = runningProcesses(processes).flatMap((process) => {
-      try {
-        const status = read(process);
-        return status ? [{ id: process.id, status: "up", state: { role: status.role, currentTerm: status.term } }] : [];
-      } catch (error) {
-        // Skip a process whose status cannot be read: it is a service, or has hit a limit of the sandbox. If the user's
-        // function has a bug instead, the properties report it.
-        if (error instanceof ConditionError) return [];
-        throw error;
-      }
+      const status = statusIfReadable(reader, process);
+      return status ? [{ id: process.id, status: "up", state: { role: status.role, currentTerm: status.term } }] : [];
     });
     return resolveRole(role, members as RaftMember[]);
   };

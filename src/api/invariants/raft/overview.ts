@@ -1,11 +1,9 @@
 /** Shows the logs of a user's Raft after each election and commit, as the figures of the Raft paper do. */
 import type { MachineTypes, Micros, ProcessId } from "../../../../models/kernel/index.ts";
-import { ConditionError } from "../../../engine/harness/run/condition-error.ts";
 import type { Overview, OverviewRecorder, OverviewRow } from "../../../engine/narration/overview.ts";
-import type { ProcessView } from "../../../engine/simulator/system.ts";
 import type { TraceEntry } from "../../../engine/simulator/trace.ts";
 import { runningProcesses } from "../../properties.ts";
-import { type CheckedStatus, type RaftOption, type RaftReader, raftReaders } from "./status.ts";
+import { type CheckedStatus, type RaftOption, type RaftReader, raftReaders, statusIfReadable } from "./status.ts";
 
 /** An overview shows only the last rows, and the last entries of each log. */
 const ROWS_MAX = 12;
@@ -41,7 +39,8 @@ class LogRecorder<T extends MachineTypes> implements OverviewRecorder<T> {
     const { id } = process;
     // A start that throws leaves no state. The last log may never have reached the disk, so it must not stay.
     if (process.status === "up" && process.state === null && this.#logs.has(id)) this.#show(id, "cannot start", atUs);
-    const status = this.#statusOf(process);
+    const [running] = runningProcesses([process]);
+    const status = running && statusIfReadable(this.#reader, running);
     if (!status) return;
     const { role, term, commitIndex } = status;
     const before = this.#statuses.get(id);
@@ -77,17 +76,6 @@ class LogRecorder<T extends MachineTypes> implements OverviewRecorder<T> {
     if (text === this.#logs.get(id)) return;
     this.#logs = new Map(this.#logs).set(id, text);
     this.#changedAtUs = atUs;
-  }
-
-  #statusOf(process: ProcessView<T>): CheckedStatus | null | undefined {
-    const [running] = runningProcesses([process]);
-    try {
-      return running && this.#reader.read(running);
-    } catch (error) {
-      // The process may be a service. If the user's function has a bug instead, the properties report it.
-      if (error instanceof ConditionError) return undefined;
-      throw error;
-    }
   }
 }
 

@@ -1,6 +1,6 @@
 /** The status function that users supply for their own Raft, and the validation of its result. */
-import type { MachineTypes } from "../../../../models/kernel/index.ts";
-import { isObject } from "../../../../models/kernel/index.ts";
+import { isObject, type MachineTypes } from "../../../../models/kernel/index.ts";
+import { ConditionError } from "../../../engine/harness/run/condition-error.ts";
 import { stateJson } from "../../../engine/narration/state-changes.ts";
 import { printable, quoteValue } from "../../../engine/narration/text.ts";
 import { mistake } from "../../conditions.ts";
@@ -159,6 +159,19 @@ function isGroupOption(value: unknown): boolean {
 export function raftReaders<T extends MachineTypes>(option: RaftOption<T>, isExact = false): readonly RaftReader<T>[] {
   if (!("groups" in option)) return [raftReader(option, null, isExact)];
   return Object.entries(option.groups).map(([group, one]) => raftReader(one, group, isExact));
+}
+
+/**
+ * Returns no status if it cannot be read: the process is a service, or has hit a limit of the sandbox. If the user's
+ * function has a bug instead, the properties report it.
+ */
+export function statusIfReadable<T extends MachineTypes>({ read }: RaftReader<T>, process: RunningProcess<T>) {
+  try {
+    return read(process);
+  } catch (error) {
+    if (error instanceof ConditionError) return undefined;
+    throw error;
+  }
 }
 
 function raftReader<T extends MachineTypes>(
