@@ -49,6 +49,8 @@ export const MOVED_FILES: Readonly<Record<string, string>> = {
   "src/cli/nodes.ts": "src/kubernetes/input/nodes.ts",
   "src/cli/vitest.ts": "src/vitest.ts",
   "src/console/words.ts": "src/kubernetes/cluster/kubectl/command-line.ts",
+  "src/engine/harness/run/schedules.ts": "src/engine/harness/run/fault-phase.ts",
+  "src/engine/reporters/recording.ts": "src/engine/reporters/known-findings.ts",
   "src/harness/bugs.ts": "src/engine/harness/edits/bugs.ts",
   "src/harness/campaign.ts": "src/engine/searches/batch.ts",
   "src/harness/cause.ts": "src/engine/harness/run/cause.ts",
