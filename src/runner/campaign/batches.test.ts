@@ -2,7 +2,7 @@ import { setTimeout } from "node:timers/promises";
 import { expect, test } from "vitest";
 import { type BatchResult, type FoundViolation, joinBatches } from "../../engine/harness/campaign/campaign.ts";
 import { raftSuite } from "../../raft-suites/raft/suite.ts";
-import { runCampaign, type Turn } from "./batches.ts";
+import { type BatchTurn, runCampaign } from "./batches.ts";
 
 const plan = { suite: "raft", profile: raftSuite.profiles.smoke!, seed: 1, runs: 5, shard: { index: 0, of: 1 } };
 const options = { bail: true, selfCheck: false, secondsMax: 10, runSecondsMax: 10, signal: AbortSignal.any([]) };
@@ -51,7 +51,7 @@ test("a batch has its turn after the lower runs and their interleaved work, in w
     await setTimeout(10 * (3 - run!));
     return { ...joinBatches([]), hashes: [{ run: run!, hash: "1", events: 1 }] };
   };
-  const screenBatch = async (batch: BatchResult, turn: Turn) => {
+  const screenBatch = async (batch: BatchResult, turn: BatchTurn) => {
     // Run 1 has nothing to decide, so it does not wait.
     if (batch.hashes[0]!.run !== 1) await turn;
     order.push(`run ${batch.hashes[0]!.run}`);
@@ -59,7 +59,7 @@ test("a batch has its turn after the lower runs and their interleaved work, in w
   };
   const interleaved = {
     runs: 3,
-    make: (runs: readonly number[], turn: Turn) => turn.then(() => order.push(`files ${runs}`) < 0),
+    make: (runs: readonly number[], turn: BatchTurn) => turn.then(() => order.push(`files ${runs}`) < 0),
   };
   const screened = { ...options, bail: false, screen: { screenBatch, isNew: async () => true }, interleaved };
   await runCampaign({ places: 3, batchRuns: 1, make }, { ...plan, runs: 3 }, screened);

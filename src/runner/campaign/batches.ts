@@ -39,14 +39,14 @@ export interface CampaignOptions extends BatchOptions {
  * Resolves when all batches with lower run numbers have ended, together with their screening and interleaved work. A
  * decision that depends on earlier ones waits for this, so that it does not depend on the speed of the workers.
  */
-export type Turn = Promise<void>;
+export type BatchTurn = Promise<void>;
 
 /** Decides which violations count, before the campaign sees them. */
 export interface Screen {
-  /** Whether the first violation of a batch counts. */
-  isNew(batch: BatchResult, turn: Turn): Promise<boolean>;
+  /** Whether the first violation of a batch counts. Call it only once the batch has its turn. */
+  isNew(batch: BatchResult): Promise<boolean>;
   /** Returns a batch without the violations that do not count, and records those. */
-  screenBatch(batch: BatchResult, turn: Turn): Promise<BatchResult>;
+  screenBatch(batch: BatchResult, turn: BatchTurn): Promise<BatchResult>;
 }
 
 /** Other work that alternates with the first runs of a campaign. */
@@ -54,7 +54,7 @@ export interface InterleavedWork {
   /** The number of runs that are followed by such work. */
   readonly runs: number;
   /** Does the work that follows these runs. Returns whether it has found a violation. */
-  make(runs: readonly number[], turn: Turn): Promise<boolean>;
+  make(runs: readonly number[], turn: BatchTurn): Promise<boolean>;
 }
 
 export interface CampaignOutcome {
@@ -104,7 +104,7 @@ export async function runCampaign(
   let lanes = runner.places;
   let next = 0;
   let batchRuns = 1;
-  let nextTurn: Turn = Promise.resolve();
+  let nextTurn: BatchTurn = Promise.resolve();
   let lastRun = Number.POSITIVE_INFINITY;
   const stopAfter = (run: number) => {
     lastRun = Math.min(lastRun, run);
@@ -130,7 +130,7 @@ export async function runCampaign(
     return runNumbersOf(plan, first, next - first);
   }
 
-  async function runBatch(runs: readonly number[], turn: Turn): Promise<void> {
+  async function runBatch(runs: readonly number[], turn: BatchTurn): Promise<void> {
     const batchStarted = performance.now();
     const batch = await makeScreened(runner, runs, options, giveUp.signal, turn, () => runs[0]! > lastRun);
     if (batch === null) return;
@@ -189,7 +189,7 @@ async function makeScreened(
   runs: readonly number[],
   { screen, bail }: CampaignOptions,
   giveUp: AbortSignal,
-  turn: Turn,
+  turn: BatchTurn,
   isDiscarded: () => boolean,
 ): Promise<BatchResult | null> {
   if (screen === undefined) return runner.make(runs, giveUp);
@@ -200,7 +200,7 @@ async function makeScreened(
     if (bail && made !== null && made.violations.length > 0) {
       await turn;
       if (isDiscarded()) return null;
-      if (!(await screen.isNew(made, turn))) made = await runner.make(left, giveUp);
+      if (!(await screen.isNew(made))) made = await runner.make(left, giveUp);
     }
     if (made === null) break;
     parts.push(await screen.screenBatch(made, turn));

@@ -9,7 +9,7 @@ import { type CorpusEntry, lacksOwnFile, type Mismatch, mismatchOf, scenarioOfEn
 import { ownerOf } from "../scenarios/failure-owner.ts";
 import { isSavedRegression } from "../scenarios/saved-regressions.ts";
 import { unlessAborted } from "../tasks/abort.ts";
-import type { CampaignOutcome, InterleavedWork, StopReason, Turn } from "./batches.ts";
+import type { BatchTurn, CampaignOutcome, InterleavedWork, StopReason } from "./batches.ts";
 import { type CorpusRun, runCorpusEntry } from "./corpus-run.ts";
 import type { SuiteRun } from "./suite-run.ts";
 
@@ -37,7 +37,7 @@ export interface JudgedRun extends CorpusRun {
 
 /** The batch of generated runs after which some files run. */
 export interface FollowedBatch {
-  readonly turn: Turn;
+  readonly turn: BatchTurn;
   readonly lastRun: number;
 }
 

@@ -24,7 +24,7 @@ import { BaseComparer } from "../change/violations/base-comparer.ts";
 import type { ReplayCommands } from "../replay/command.ts";
 import { type CorpusEntry, lacksOwnFile, type Mismatch, mismatchOf, scenarioOfEntry } from "../scenarios/corpus.ts";
 import { foundRunOf } from "../scenarios/failure-files.ts";
-import type { Screen, Turn } from "./batches.ts";
+import type { BatchTurn, Screen } from "./batches.ts";
 import type { FollowedBatch, JudgedRun } from "./corpus-runner.ts";
 import type { RunContext } from "./suite-run.ts";
 import { ViolationCollector } from "./violations.ts";
@@ -68,18 +68,18 @@ export class Triage implements Screen {
     this.#collector = new ViolationCollector({ ...context, failures, shrink: false }, suite, commands);
   }
 
-  async isNew(batch: BatchResult, turn: Turn): Promise<boolean> {
+  async isNew(batch: BatchResult): Promise<boolean> {
     this.#comparer.budget.record(batch.hashes);
     for (const { findings, ...found } of inOrder(batch)) {
       if (findings !== undefined && !this.#mustCompare(findings)) continue;
-      const comparison = await this.#compareInTurn(found, findings, turn);
+      const comparison = await this.#compareRun(found, findings);
       this.#early.set(keyOf(found), comparison);
       if (findings === undefined || counts(comparison)) return counts(comparison);
     }
     return false;
   }
 
-  async screenBatch(batch: BatchResult, turn: Turn): Promise<BatchResult> {
+  async screenBatch(batch: BatchResult, turn: BatchTurn): Promise<BatchResult> {
     this.#comparer.budget.record(batch.hashes);
     const violations: FoundViolation[] = [];
     const known: KnownRun[] = [];
@@ -91,7 +91,8 @@ export class Triage implements Screen {
         known.push({ ...found, findings });
         continue;
       }
-      const comparison = await this.#compareInTurn(found, findings, turn);
+      await turn;
+      const comparison = await this.#compareRun(found, findings);
       this.#early.delete(keyOf(found));
       const compared = { ...found, comparison: comparison.reason };
       if (comparison.kind === "undecided") {
@@ -131,7 +132,8 @@ export class Triage implements Screen {
       return judged(newBecause("The variations of regression tests are not compared with the base."));
     const found = { scenario: scenarioOfEntry(entry), violation: verdict.violation, hash, events };
     const isTest = entry.kind === "scenario" && !lacksOwnFile(entry) && findings === undefined;
-    await this.#waitFor(after?.turn, after?.lastRun ?? Number.POSITIVE_INFINITY);
+    await after?.turn;
+    this.#comparer.budget.earnUpTo(after?.lastRun ?? Number.POSITIVE_INFINITY);
     const comparison = await this.#compare(found, { file: isTest ? entry.file : undefined, findings });
     if (comparison.kind === "undecided") {
       const reason = this.#describeDoubt(found, comparison);
@@ -164,15 +166,10 @@ export class Triage implements Screen {
     return this.#comparer.close();
   }
 
-  async #compareInTurn(found: FoundViolation, findings: Subject["findings"], turn: Turn): Promise<Comparison> {
-    await this.#waitFor(turn, found.run);
+  /** Compares a generated run, with the budget of the runs up to it. The comparisons of earlier runs must have ended. */
+  async #compareRun(found: FoundViolation, findings: Subject["findings"]): Promise<Comparison> {
+    this.#comparer.budget.earnUpTo(found.run);
     return this.#early.get(keyOf(found)) ?? this.#settled(found) ?? this.#compare(found, { findings });
-  }
-
-  /** Waits for the comparisons of earlier runs, and gives the next one the budget of the runs up to `lastRun`. */
-  async #waitFor(turn: Turn | undefined, lastRun: number): Promise<void> {
-    await turn;
-    this.#comparer.budget.earnUpTo(lastRun);
   }
 
   /** Skips the comparison of a violation that could change neither the verdict nor the reported counterexamples. */
