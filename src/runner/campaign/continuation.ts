@@ -46,7 +46,7 @@ export class Continuation {
   /** Returns the number of runs to make next. Only untried fault points take a user's simulation beyond its default size. */
   async furtherRuns(tally: BatchCollector): Promise<number> {
     const { suite, plan, scope } = this.#run;
-    const defaultRuns = scope.defaultRuns ?? defaultRunsOf(suite, plan);
+    const defaultRuns = scope?.defaultRuns ?? defaultRunsOf(suite, plan);
     const owesPoints = plan.runs >= defaultRuns && this.#triesNewPoints(tally);
     const runsMax = isBuiltInSuite(suite) ? BUILT_IN_FACTOR * defaultRuns : defaultRuns;
     const bound = Math.min(Math.max(BOUND.factor * plan.runs, BOUND.runs), runsMax);

@@ -51,11 +51,11 @@ export class CorpusRunner {
   readonly #timeUp: AbortSignal;
   #ended = 0;
 
-  constructor(run: SuiteRun, entries: readonly CorpusEntry[]) {
+  constructor(run: SuiteRun) {
     const runs = runCount(run.plan);
     // With --bail, the work after the first violation is discarded. Coverage and a queue cannot do that for files.
     const mustKeepOrder = run.bail && (run.coverage ?? run.work.threads) !== undefined;
-    const isSmall = entries.length < SMALL_SHARE * (run.suite.profiles["quick"] ?? run.plan.profile).runs;
+    const isSmall = run.corpus.length < SMALL_SHARE * (run.suite.profiles["quick"] ?? run.plan.profile).runs;
     const interleaves = runs > 0 && !mustKeepOrder && !isSmall;
     // Hundreds of component runs that are directed at a change take less time than a few regressions of a whole system.
     const isDirected = run.plan.change !== undefined && run.suite.componentRuns !== undefined;
@@ -63,8 +63,8 @@ export class CorpusRunner {
       interleaves && entry.kind === "scenario" && (isDirected || !isSavedRegression(entry)) && !lacksOwnFile(entry);
     this.#run = run;
     this.#timeUp = run.deadline.signal();
-    this.#first = entries.filter((entry) => !isLater(entry));
-    this.#later = entries.filter(isLater);
+    this.#first = run.corpus.filter((entry) => !isLater(entry));
+    this.#later = run.corpus.filter(isLater);
     this.#filesPerRun = Math.max(FILES_PER_RUN_MIN, Math.ceil(this.#later.length / Math.max(runs, 1)));
   }
 
@@ -90,7 +90,7 @@ export class CorpusRunner {
 
   /** Says how many files have run, or returns null if all have. */
   describeProgress(): string | null {
-    const total = this.#first.length + this.#later.length;
+    const total = this.#run.corpus.length;
     return this.#ended < total ? `${this.#ended} of ${pluralize(total, "saved scenario")}` : null;
   }
 
@@ -161,7 +161,7 @@ export class CorpusRunner {
       else if (entry.kind === "failure" && (home === undefined || ownerOf(entry.file, home) === "own"))
         fixed.push(entry.file);
     }
-    const total = this.#first.length + this.#later.length;
+    const total = this.#run.corpus.length;
     const left = this.#timeUp.aborted ? total - this.#answers.size : 0;
     const late = left > 0 ? [`${formatCount(left)} of ${pluralize(total, "saved scenario")} had run`] : [];
     return { unknown, faults, fixed, known, obligations: unmetCounts("runs/in-time", late) };

@@ -1,4 +1,3 @@
-/** The shared runner: both `seatrial run` and the tests of `seatrial/vitest` get their result and verdict here. */
 import { performance } from "node:perf_hooks";
 import type { CampaignPlan } from "../../engine/harness/campaign/campaign.ts";
 import type { CampaignResult } from "../../engine/harness/results/result.ts";
@@ -13,7 +12,6 @@ import type { SuiteHome } from "../scenarios/failure-owner.ts";
 import { unlessAborted } from "../tasks/abort.ts";
 import { secondsSince } from "../workers/progress.ts";
 import { localBackend } from "./batches.ts";
-import { withProbedConditions } from "./probing.ts";
 import { runSideBySide } from "./side-by-side.ts";
 import { type RunContext, runSuite, type Scope, type SuiteOutcome } from "./suite-run.ts";
 
@@ -66,7 +64,8 @@ export async function runSuites(plans: readonly SuitePlan[], context: RunContext
 async function runInTurn(plans: readonly SuitePlan[], context: RunContext): Promise<SuiteOutcome[]> {
   const { pool, signal } = context;
   const outcomes: SuiteOutcome[] = [];
-  for (const [i, { suite, plan, corpus, unreadable, scope, home, secondsMax }] of plans.entries()) {
+  for (const [i, planned] of plans.entries()) {
+    const { suite, plan } = planned;
     // `verify` stops at the first violation of each suite, but goes on with the next suite.
     if (signal.aborted || (outcomes.at(-1)?.stoppedBy === "bail" && plan.verification === undefined)) break;
     context.progress.begin(`${suite.name}: loading it in the workers`);
@@ -75,12 +74,9 @@ async function runInTurn(plans: readonly SuitePlan[], context: RunContext): Prom
     const deadline = context.deadline.followedBy(plans.length - i - 1);
     if (!deadline.isOver) await unlessAborted(unlessAborted(pool.load(suite.name), signal), deadline.signal());
     if (signal.aborted) break;
-    const timed = { ...context, home, deadline, secondsMax };
-    outcomes.push(
-      plan.verification?.given.length === 0
-        ? await (await import("./search-and-sample.ts")).searchAndSample(timed, suite, plan)
-        : await runSuite(timed, suite, plan, corpus, unreadable, scope),
-    );
+    const run =
+      plan.verification?.given.length === 0 ? (await import("./search-and-sample.ts")).searchAndSample : runSuite;
+    outcomes.push(await run({ ...context, deadline }, planned));
   }
   return outcomes;
 }
@@ -100,21 +96,40 @@ async function runTogether(plans: readonly SuitePlan[], context: RunContext): Pr
   showDone();
   // The suites with many short runs go last, because several workers can share those evenly.
   const ordered = plans.toSorted((a, b) => a.plan.runs - b.plan.runs);
-  const outcomes = await runSideBySide(
-    ordered,
-    pool,
-    signal,
-    async ({ suite, plan, corpus, unreadable, scope, home }, share) => {
-      const outcome = await context.progress.withPart((progress) => {
-        const own = { ...context, home, progress, pool: share, work: localBackend(share) };
-        return runSuite(own, suite, plan, corpus, unreadable, scope);
-      });
-      done++;
-      showDone();
-      return outcome;
-    },
-  );
+  const outcomes = await runSideBySide(ordered, pool, signal, async (planned, share) => {
+    const outcome = await context.progress.withPart((progress) =>
+      runSuite({ ...context, progress, pool: share, work: localBackend(share) }, planned),
+    );
+    done++;
+    showDone();
+    return outcome;
+  });
   return plans.flatMap((plan) => outcomes[ordered.indexOf(plan)] ?? []);
+}
+
+/** Tries the conditions of a suite that may still pass, and adds the counts to its outcome. */
+async function withProbedConditions(
+  { pool, progress, signal, runSecondsMax }: RunContext,
+  { suite, plan }: SuitePlan,
+  outcome: SuiteOutcome,
+): Promise<SuiteOutcome> {
+  const { result, faults } = outcome;
+  const ids = propertiesToProbe(suite);
+  // All shards would find the same.
+  if (ids.length === 0 || plan.shard.index > 0 || result.violations.length + faults.length > 0) return outcome;
+  const without = (cause: string) => withCounts(result, countOf("property/probed", cause));
+  // This suite is undecided anyway, but its merge with other shards would not be.
+  if (outcome.stoppedBy === "time" && result.runs === 0)
+    return plan.shard.of > 1 ? { ...outcome, result: without("the time was up") } : outcome;
+  // A suite does not hold before its conditions have been tried.
+  const unfinished = { ...result, interrupted: true };
+  if (signal.aborted) return { ...outcome, result: unfinished };
+  progress.begin(`${suite.name}: trying whether the properties can fail`);
+  const task = pool.run("probe", { suite: suite.name, ids }, timeLimit(Math.max(runSecondsMax, 60))).then(
+    (counts) => withCounts(result, counts),
+    ({ message }: Error) => without(message.split("\n")[0]!),
+  );
+  return { ...outcome, result: (await unlessAborted(task, signal)) ?? unfinished };
 }
 
 type CampaignSettings = Pick<CampaignResult, "workers" | "interrupted"> &

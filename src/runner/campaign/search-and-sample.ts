@@ -1,13 +1,13 @@
 /** The default of `verify`: its searches, and then an ordinary campaign, which looks beyond their bounds. */
 
 import { joinCounts, unmetCounts } from "../../engine/checkers/obligations.ts";
-import { type CampaignPlan, RUNS_UNBOUNDED } from "../../engine/harness/campaign/campaign.ts";
+import { RUNS_UNBOUNDED } from "../../engine/harness/campaign/campaign.ts";
 import { addSearchFigures, type FiguresBySearch } from "../../engine/harness/campaign/search-figures.ts";
 import { isFinal } from "../../engine/harness/campaign/search-plan.ts";
 import type { SuiteResult } from "../../engine/harness/results/result.ts";
 import { eventsPerSecond } from "../../engine/harness/results/suite-result.ts";
-import type { AnySuite } from "../../engine/harness/suite/suite.ts";
 import { mergeFindings } from "../../engine/harness/verdict/shards.ts";
+import type { SuitePlan } from "./run-suites.ts";
 import { type RunContext, runSuite, type SuiteOutcome } from "./suite-run.ts";
 
 /** The share of the time that the campaign gets. */
@@ -16,21 +16,24 @@ const SAMPLING_SHARE = 0.55;
 const SHORT_SECONDS = 5;
 
 /** The searches go first, because their counterexamples are the shortest. */
-export async function searchAndSample(context: RunContext, suite: AnySuite, plan: CampaignPlan): Promise<SuiteOutcome> {
-  const total = context.secondsMax ?? context.deadline.searchSeconds;
+export async function searchAndSample(context: RunContext, planned: SuitePlan): Promise<SuiteOutcome> {
+  const { suite, plan, home, secondsMax } = planned;
+  const withoutCorpus = { suite, plan, home, corpus: [], unreadable: [] };
+  const total = secondsMax ?? context.deadline.searchSeconds;
   const seconds = SAMPLING_SHARE * total;
-  const searched = await runSuite({ ...context, secondsMax: total - seconds }, suite, plan, []);
+  const searched = await runSuite(context, { ...withoutCorpus, secondsMax: total - seconds });
   const { violations, verification, runs: searches } = searched.result;
   if (violations.length + searched.faults.length > 0 || searches === 0 || context.signal.aborted) return searched;
   const isShort = verification!.searches.some(isFinal);
   const { verification: _searches, ...ordinary } = plan;
-  const sampled = await runSuite(
-    { ...context, coverage: undefined, secondsMax: isShort ? Math.min(seconds, SHORT_SECONDS) : seconds },
+  const sampling = {
+    ...withoutCorpus,
     // The searches have already accounted for the listed faults.
-    { ...suite, listedFaults: [] },
-    { ...ordinary, runs: isShort ? searched.result.defaultRuns! : RUNS_UNBOUNDED },
-    [],
-  );
+    suite: { ...suite, listedFaults: [] },
+    plan: { ...ordinary, runs: isShort ? searched.result.defaultRuns! : RUNS_UNBOUNDED },
+    secondsMax: isShort ? Math.min(seconds, SHORT_SECONDS) : seconds,
+  };
+  const sampled = await runSuite({ ...context, coverage: undefined }, sampling);
   const isOwnStop = sampled.stoppedBy === "bail" || sampled.stoppedBy === "interrupt";
   return {
     result: withSamples(searched.result, sampled),

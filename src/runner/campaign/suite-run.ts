@@ -1,18 +1,10 @@
 import { performance } from "node:perf_hooks";
-import { joinCounts } from "../../engine/checkers/obligations.ts";
-import {
-  BatchCollector,
-  type CampaignPlan,
-  type NumberedRun,
-  RUNS_UNBOUNDED,
-  runCount,
-} from "../../engine/harness/campaign/campaign.ts";
+import { BatchCollector, type NumberedRun, RUNS_UNBOUNDED, runCount } from "../../engine/harness/campaign/campaign.ts";
 import { describeRun } from "../../engine/harness/campaign/search-rows.ts";
 import type { CampaignResult, SuiteResult } from "../../engine/harness/results/result.ts";
 import { type SuiteFacts, suiteResultOf } from "../../engine/harness/results/suite-result.ts";
 import { isConditionError, type RunError } from "../../engine/harness/run/condition-error.ts";
 import { runSeedOf } from "../../engine/harness/suite/fast-check.ts";
-import type { AnySuite } from "../../engine/harness/suite/suite.ts";
 import { decideSuite } from "../../engine/harness/verdict/decisions.ts";
 import { skippedPropertiesOf, undeclaredCounts } from "../../engine/searches/skipped-properties.ts";
 import { hasSideSearches } from "../../engine/searches/strategies.ts";
@@ -20,11 +12,12 @@ import { EARLY_RUNS, walksOfSuite } from "../../engine/searches/walk-budget.ts";
 import type { KnownFinding } from "../bugs/known-findings.ts";
 import type { Base } from "../change/revision/base.ts";
 import type { PlannedChange } from "../change/steps/plan.ts";
+import { withCounts } from "../probes/plan.ts";
 import { ReplayCommands, type ReplaySettings } from "../replay/command.ts";
 import { shrinkSecondsOf } from "../replay/shrinking.ts";
-import type { CorpusEntry } from "../scenarios/corpus.ts";
 import { foundRunOf, type OutputFiles, originIn } from "../scenarios/failure-files.ts";
 import type { SuiteHome } from "../scenarios/failure-owner.ts";
+import { timeLimit } from "../tasks/abort.ts";
 import type { Activity } from "../tasks/activity.ts";
 import { hashOf, obligationsOf, takeFingerprint } from "../tasks/fingerprint.ts";
 import type { TaskRunner } from "../tasks/tasks.ts";
@@ -35,6 +28,7 @@ import { CorpusRunner } from "./corpus-runner.ts";
 import type { CoverageMeter } from "./coverage.ts";
 import type { Deadline } from "./deadline.ts";
 import { findingFactsOf } from "./findings.ts";
+import type { SuitePlan } from "./run-suites.ts";
 import { SearchProgress } from "./search-progress.ts";
 import type { Triage } from "./triage.ts";
 import { ViolationCollector } from "./violations.ts";
@@ -77,8 +71,6 @@ export interface RunContext extends Session {
   readonly verbose?: boolean | undefined;
   /** The end of the whole command. */
   readonly deadline: Deadline;
-  /** A further time limit, for the searches of this suite alone. */
-  readonly secondsMax?: number | undefined;
   readonly runSecondsMax: number;
   /** The options of the command that a replay must repeat. */
   readonly replay?: Omit<ReplaySettings, "modules">;
@@ -104,14 +96,9 @@ export interface SuiteOutcome {
 }
 
 /** Runs the corpus and the searches of a loaded suite, and then shrinks the violations. */
-export async function runSuite(
-  context: RunContext,
-  suite: AnySuite,
-  given: CampaignPlan,
-  entries: readonly CorpusEntry[],
-  unreadable: readonly string[] = [],
-  scope: Scope = {},
-): Promise<SuiteOutcome> {
+export async function runSuite(shared: RunContext, planned: SuitePlan): Promise<SuiteOutcome> {
+  const { suite, plan: given, home } = planned;
+  const context = { ...shared, home };
   const { modules, base, measuresChange } = context;
   const change =
     base && measuresChange && given.runs > 0 && !context.deadline.isOver
@@ -122,8 +109,8 @@ export async function runSuite(
   const collector = new ViolationCollector(context, suite, commands);
   const triage = base && new (await import("./triage.ts")).Triage(base, context, suite, plan, commands);
   try {
-    const run = { ...context, suite, plan, commands, collector, triage, change, scope };
-    return await withFingerprint(run, await runPhases(run, entries, unreadable));
+    const run = { ...context, ...planned, plan, commands, collector, triage, change };
+    return await withFingerprint(run, await runPhases(run));
   } finally {
     await triage?.close();
   }
@@ -135,23 +122,17 @@ async function withFingerprint(run: SuiteRun, outcome: SuiteOutcome): Promise<Su
   if (plan.shard.of === 1 || modules.length === 0 || signal.aborted) return outcome;
   const taken = await takeFingerprint(pool, plan, runSecondsMax, signal);
   const fingerprint = hashOf(taken);
-  const obligations = joinCounts([outcome.result.obligations, obligationsOf(taken)]);
-  const result = { ...outcome.result, ...(fingerprint && { fingerprint }), ...(obligations && { obligations }) };
+  const result = withCounts({ ...outcome.result, ...(fingerprint && { fingerprint }) }, obligationsOf(taken));
   return { ...outcome, result: { ...result, verdict: decideSuite(result, { ...outcome, shard: plan.shard }).verdict } };
 }
 
-async function runPhases(
-  run: SuiteRun,
-  entries: readonly CorpusEntry[],
-  unreadable: readonly string[],
-): Promise<SuiteOutcome> {
-  const context: RunContext = run;
+async function runPhases(run: SuiteRun): Promise<SuiteOutcome> {
   const { suite, plan, collector, coverage, triage } = run;
   coverage?.reset();
   // `verify` does not run the saved failures, so it has no reason to replace one.
-  if (plan.verification !== undefined) context.output.preserve(context.failures);
+  if (plan.verification !== undefined) run.output.preserve(run.failures);
   const started = performance.now();
-  const files = new CorpusRunner(run, entries);
+  const files = new CorpusRunner(run);
   const continuation = new Continuation(run, files);
   // The searches of `verify` stop by themselves when the time is up, and say how far they got.
   const isLate = () => plan.runs > 0 && plan.verification === undefined && run.deadline.isOver;
@@ -173,31 +154,28 @@ async function runPhases(
   // Take the coverage before shrinking, whose runs are not part of the campaign.
   const code = await coverage?.take(suite);
   let violations = await collector.finish(tally.causes(), (found) => foundRunOf(run, found));
-  if (context.html && violations.length > 0)
-    violations = await (await import("../replay/page.ts")).writeFailurePages(violations, suite, context);
+  if (run.html && violations.length > 0)
+    violations = await (await import("../replay/page.ts")).writeFailurePages(violations, suite, run);
   const mayPass = violations.length + faults.length + tally.unknown.length === 0 && tally.sums.runs > 0;
   const ineffectiveFaults = mayPass ? await continuation.tryMissedFaults(tally) : {};
   // An interrupt also ends the trial of the faults, which a pass needs.
-  const isInterrupted = stoppedBy === "interrupt" || (mayPass && context.signal.aborted);
+  const isInterrupted = stoppedBy === "interrupt" || (mayPass && run.signal.aborted);
   // After a violation, --bail asks for the report without delay.
-  const shrinksStep = context.shrink && stoppedBy !== "bail";
+  const shrinksStep = run.shrink && stoppedBy !== "bail";
   const change =
     run.change &&
     (await (
       await import("../change/steps/plan.ts")
     ).changeResultOf(run, run.change, tally.sums.changeTally, shrinksStep));
   // A report must not list a property as passed if no search has checked it.
-  const skipped = skippedPropertiesOf(
-    suite,
-    plan,
-    violations.map(({ property }) => property),
-  );
+  const violated = violations.map(({ property }) => property);
+  const skipped = skippedPropertiesOf(suite, plan, violated);
   const properties = suite.properties.filter((property) => !skipped.includes(property));
   const result = suiteResultOf({ ...suite, properties }, plan, {
     ...run.scope,
     ...(skipped.length > 0 && { skippedProperties: skipped.map(({ id, kind }) => ({ id, kind })) }),
     obligations: { ...corpus.obligations, ...ineffectiveFaults, ...undeclaredCounts(suite, plan, skipped) },
-    plannedFiles: entries.length,
+    plannedFiles: run.corpus.length,
     tally,
     corpus: files.totals,
     ...continuation.facts,
@@ -207,7 +185,7 @@ async function runPhases(
     wallSeconds,
     mended: corpus.fixed,
     unknown: [
-      ...unreadable.map((reason) => ({ run: null, reason, isDropped: true })),
+      ...run.unreadable.map((reason) => ({ run: null, reason, isDropped: true })),
       ...corpus.unknown,
       ...continuation.unknown,
     ],
@@ -229,14 +207,11 @@ async function runPhases(
   return { result: { ...result, unknown, verdict }, faults, stoppedBy };
 }
 
-export interface SuiteRun extends RunContext {
-  readonly suite: AnySuite;
-  readonly plan: CampaignPlan;
+export interface SuiteRun extends RunContext, SuitePlan {
   readonly commands: ReplayCommands;
   readonly collector: ViolationCollector;
   readonly triage: Triage | undefined;
   readonly change: PlannedChange | undefined;
-  readonly scope: Scope;
 }
 
 /**
@@ -322,7 +297,7 @@ async function replayCommandOf(
   // Without a scenario, the command repeats all attempts of the run. Any of them may have ended a worker.
   if (attempt !== undefined || (failed.errorName === "WorkerDeath" && hasSideSearches(suite, plan)))
     return commands.forRun(origin, null);
-  const limit = AbortSignal.any([signal, AbortSignal.timeout(Math.ceil(Math.max(runSecondsMax, 30) * 1000))]);
+  const limit = AbortSignal.any([signal, timeLimit(Math.max(runSecondsMax, 30))]);
   const generated = await pool.run("generate", { suite: plan.suite, plan, run }, limit).catch(() => null);
   return commands.forRun(origin, generated && { scenario: generated });
 }

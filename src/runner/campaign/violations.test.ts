@@ -8,7 +8,12 @@ import { Deadline } from "./deadline.ts";
 import type { RunContext } from "./suite-run.ts";
 import { ViolationCollector } from "./violations.ts";
 
-const untimed = (context: object) => ({ ...context, deadline: Deadline.NONE }) as RunContext;
+function collectorFor(context: object): ViolationCollector {
+  const suite = { name: "lamps", properties: [] } as unknown as AnySuite;
+  const commands = new ReplayCommands(suite, { modules: [], findings: ["known"] });
+  commands.forViolation = () => "portable";
+  return new ViolationCollector({ ...context, deadline: Deadline.NONE } as RunContext, suite, commands);
+}
 
 function found(run: number, explanation: string, cause: string) {
   const violation = { property: "lamps/converges", explanation, evidence: { cause } };
@@ -29,7 +34,7 @@ test("an announced violation is in the row of its cause, or else in the first ro
     work: { finish: async () => null },
     pool: { run: async () => null },
   };
-  const collector = new ViolationCollector(untimed(context), { name: "lamps" });
+  const collector = collectorFor(context);
   const firsts = [found(1, "the lamp is missing", "create"), found(2, "the lamp is off", "patch")];
   // Workers finish their runs in any order.
   for (const one of [found(8, "the lamp is dim", "patch"), found(9, "the lamp remains", "delete"), ...firsts])
@@ -64,7 +69,7 @@ async function report(cases: readonly (readonly [string, string])[]) {
     const one = found(run, explanation, "");
     return { ...one, violation: { ...one.violation, evidence: { faultSite, injectedFaults: "failedWrite" } } };
   });
-  const collector = new ViolationCollector(untimed(context), { name: "lamps" });
+  const collector = collectorFor(context);
   for (const one of violations) collector.saveEarly(one, one.run);
   const tally = new BatchCollector({ causesOnly: true });
   tally.add({ ...joinBatches([]), violations });
@@ -106,7 +111,7 @@ test("a row names the violation that remains with the fixes of known findings", 
     pool: { run: async (kind: string) => (kind === "afterFixes" ? remaining : null) },
   };
   const first = found(1, "the lamp is off", "patch");
-  const collector = new ViolationCollector(untimed(context), { name: "lamps" });
+  const collector = collectorFor(context);
   const [row] = await collector.finish([{ first, occurrences: 1 }], () => first);
   expect(row!.notes).toEqual([expect.stringContaining("lamps/stay-cool: the lamp burns")]);
 });
@@ -127,11 +132,8 @@ test.each<[string, string, boolean, RegExp, string?]>([
     output: { writeFailure: () => isSaved },
     work: { finish: async () => null },
   };
-  const suite = { name: "lamps" } as AnySuite;
-  const commands = new ReplayCommands(suite, { modules: [], findings: ["known"] });
-  commands.forViolation = () => "portable";
   const first = found(1, "the lamp is off", "patch");
-  const collector = new ViolationCollector(untimed(context), suite, commands);
+  const collector = collectorFor(context);
   const [row] = await collector.finish([{ first, occurrences: 1 }], () => first);
   expect(row!.replay).toMatch(command);
 });

@@ -55,11 +55,8 @@ interface Finished {
 /** Collects the violations of a suite: one row of the result and one failure file for each cause. */
 export class ViolationCollector {
   readonly #context: RunContext;
-  readonly #suite: string;
-  /** The suite, unless only its name is known. */
-  readonly #loaded: AnySuite | null;
-  readonly #binaries: AnySuite["binaries"];
-  readonly #commands: ReplayCommands | undefined;
+  readonly #suite: AnySuite;
+  readonly #commands: ReplayCommands;
   /** For each cause, the lowest-numbered run found so far, and its preliminary failure file. */
   readonly #early = new Map<string, { readonly property: string; readonly run: number; readonly file: string }>();
   /** The violations that were printed while the campaign ran. */
@@ -69,12 +66,9 @@ export class ViolationCollector {
   /** The corpus files whose run was not as expected, by cause. */
   readonly #files = new Map<string, FailingFile>();
 
-  /** @param commands builds the replay commands; without it, each row's command names its failure file */
-  constructor(context: RunContext, suite: AnySuite | Pick<AnySuite, "name" | "binaries">, commands?: ReplayCommands) {
+  constructor(context: RunContext, suite: AnySuite, commands: ReplayCommands) {
     this.#context = context;
-    this.#suite = suite.name;
-    this.#loaded = "simplify" in suite ? suite : null;
-    this.#binaries = suite.binaries;
+    this.#suite = suite;
     this.#commands = commands;
   }
 
@@ -105,13 +99,13 @@ export class ViolationCollector {
     if (before === undefined) {
       const { injectedFaults } = detailsOf(found.violation);
       const faults = injectedFaults === undefined ? "" : ` (injected: ${injectedFaults})`;
-      const text = describeViolation(this.#loaded ?? { properties: [] }, found.violation);
+      const text = describeViolation(this.#suite, found.violation);
       // A campaign that stops at its first violation is about to print it in full.
       if (!bail) progress.say(`Found a violation of ${text}${faults}`);
       this.#announced.push({ run, violation: found.violation });
     } else output.remove(before.file);
     this.#early.set(cause, { property, run, file });
-    output.writeFailure(file, failureOf(found, null, fileReplayCommand(file, modules, found.real), this.#loaded));
+    output.writeFailure(file, failureOf(found, null, fileReplayCommand(file, modules, found.real), this.#suite));
   }
 
   /**
@@ -141,7 +135,7 @@ export class ViolationCollector {
       }
     }
     const count = shrinking.length - causes.filter(({ isAbridged }) => isAbridged).length;
-    if (shrink && count > 0) progress.begin(`${this.#suite}: shrinking ${pluralize(count, "counterexample")}`);
+    if (shrink && count > 0) progress.begin(`${this.#suite.name}: shrinking ${pluralize(count, "counterexample")}`);
     const finished: Finished[] = [];
     for (const one of [...asTheyAre, ...(await Promise.all(shrinking))]) {
       // Two causes may turn out to be the same after shrinking.
@@ -160,7 +154,7 @@ export class ViolationCollector {
     }
     for (const { file } of this.#early.values()) if (!this.#written.has(file)) output.remove(file);
     const stories = finished.filter(({ row }) => !row.isAbridged).length;
-    if (stories > 0) progress.begin(`${this.#suite}: writing ${pluralize(stories, "story", "stories")}`);
+    if (stories > 0) progress.begin(`${this.#suite.name}: writing ${pluralize(stories, "story", "stories")}`);
     const rows = await Promise.all(
       finished.map(async (one) => ({ ...this.#withAnnounced(one, finished), ...(await this.#storyOf(one)) })),
     );
@@ -172,19 +166,16 @@ export class ViolationCollector {
   /** Records the inputs of a counterexample that is saved as it was found. */
   async #withInputs(found: FoundViolation): Promise<FoundViolation> {
     const { pool, signal } = this.#context;
-    if (this.#loaded?.inputs === undefined || signal.aborted) return found;
-    const task = { suite: this.#suite, scenario: found.scenario, property: found.violation.property };
-    const scenario = await orNull(
-      pool.run("recordInputs", task),
-      "the inputs of a run could not be saved",
-      this.#context,
-    );
+    if (this.#suite.inputs === undefined || signal.aborted) return found;
+    const task = { suite: this.#suite.name, scenario: found.scenario, property: found.violation.property };
+    const recording = pool.run("recordInputs", task);
+    const scenario = await orNull(recording, "the inputs of a run could not be saved", this.#context);
     return { ...found, scenario: scenario ?? found.scenario };
   }
 
   /** Returns a row whose command replays its failure file, and goes on shrinking if the interrupt has stopped that. */
   #withFileCommand(row: ViolationRow): ViolationRow {
-    if (row.scenarioFile === null || this.#commands === undefined) return row;
+    if (row.scenarioFile === null) return row;
     return { ...row, replay: this.#commands.forFailureFile(row.scenarioFile, isUnshrunk(row)) };
   }
 
@@ -203,13 +194,10 @@ export class ViolationCollector {
     );
   }
 
-  async #storyOf({
-    scenario,
-    row,
-  }: Finished): Promise<Pick<ViolationRow, "story" | "checkedAt" | "decidedBy" | "decidedAt">> {
+  async #storyOf({ scenario, row }: Finished): Promise<Partial<ViolationRow>> {
     const { pool, signal } = this.#context;
     if (signal.aborted || row.isAbridged) return {};
-    const replaying = pool.run("retell", { suite: this.#suite, scenario });
+    const replaying = pool.run("retell", { suite: this.#suite.name, scenario });
     const replayed = await orNull(replaying, "the story of a violation could not be made", this.#context);
     if (replayed === null) return {};
     const story = storyLines(replayed, STORY_FORMAT.width);
@@ -222,7 +210,7 @@ export class ViolationCollector {
     const scenario = scenarioOfEntry(entry);
     const run = { scenario, hash: result.hash, events: result.events };
     const [scenarioFile, original] = entry.kind === "failure" ? [entry.file, entry.failure.original] : [null, null];
-    const replay = this.#commandFor(entry, result.hash, false);
+    const replay = this.#commands.forEntry(entry, result.hash);
     const row = { ...mismatch, scenarioFile, run: null, occurrences, ...figuresOf(original ?? run, run), replay };
     const details = result.verdict.kind === "violated" && detailsOf(result.verdict.violation);
     return { causes: [cause], shape: null, scenario, row: { ...row, ...details, ...(isAbridged && { isAbridged }) } };
@@ -231,36 +219,32 @@ export class ViolationCollector {
   async #shrinkFile({ entry, mismatch, result, occurrences }: FailingFile, violation: Violation): Promise<Finished> {
     const run = { scenario: scenarioOfEntry(entry), violation, hash: result.hash, events: result.events };
     const { modules } = this.#context;
-    const real = realOf(this.#loaded);
-    const found = { suite: this.#suite, bug: null, origin: null, modules, real, binaries: this.#binaries, ...run };
+    const { name, binaries } = this.#suite;
+    const found = { suite: name, bug: null, origin: null, modules, real: realOf(this.#suite), binaries, ...run };
     const { comparison } = mismatch;
     const { row, ...rest } = await this.#finishRun({ ...found, ...(comparison && { comparison }) }, null, occurrences);
     const isOfProperty = mismatch.property === violation.property;
     const shrunk = isOfProperty && rest.shape !== null ? { scenario: rest.scenario, hash: row.traceHash } : null;
     const replay =
-      (shrunk && this.#commands?.forShrunkEntry(entry, shrunk)) ??
-      this.#commandFor(entry, result.hash, isOfProperty) ??
+      (shrunk && this.#commands.forShrunkEntry(entry, shrunk)) ??
+      this.#commands.forEntry(entry, result.hash, isOfProperty) ??
       row.replay;
     return { ...rest, row: { ...row, ...(mismatch.property !== row.property && mismatch), replay } };
-  }
-
-  #commandFor(entry: CorpusEntry, hash: string, shrink: boolean): string | null {
-    if (this.#commands === undefined) return fileReplayCommand(entry.file, this.#context.modules);
-    return this.#commands.forEntry(entry, hash, shrink);
   }
 
   async #finishRun(found: FoundRun, run: number | null, occurrences: number, isAbridged = false): Promise<Finished> {
     const { work, shrink, modules, signal, progress, runSecondsMax, shrinkSecondsMax, deadline } = this.#context;
     const file = this.#fileOf(found);
     this.#written.add(file);
-    const suite = shrink && !signal.aborted ? this.#loaded : null;
+    const suite = this.#suite;
+    const isControlled = shrink && !signal.aborted;
     const secondsMax = Math.min(shrinkSecondsOf(suite, shrinkSecondsMax), deadline.shrinkSeconds);
-    const control = suite === null ? undefined : { suite, found, secondsMax, runSecondsMax, signal, progress };
+    const control = isControlled ? { suite, found, secondsMax, runSecondsMax, signal, progress } : undefined;
     const shrinking = isAbridged
       ? Promise.resolve(null)
-      : work.finish({ suite: this.#suite, scenario: found.scenario, shrink }, control);
-    const context = { ...this.#context, suite: this.#loaded };
-    const { finished, saved } = await saveCounterexample(found, shrinking, file, context, suite !== null);
+      : work.finish({ suite: suite.name, scenario: found.scenario, shrink }, control);
+    const context = { ...this.#context, suite };
+    const { finished, saved } = await saveCounterexample(found, shrinking, file, context, isControlled);
     const { violation, scenario } = finished ?? found;
     const details = detailsOf(violation);
     const remaining = await this.#violationAfterFixes(scenario, violation);
@@ -276,7 +260,7 @@ export class ViolationCollector {
       ...(remaining && { notes: [afterFixesText(remaining), ...(details.notes ?? [])] }),
       ...figuresOf(found, finished ?? found),
       ...(isAbridged && { isAbridged }),
-      replay: this.#commands?.forViolation(found, finished) ?? (saved && fileReplayCommand(file, modules, found.real)),
+      replay: this.#commands.forViolation(found, finished) ?? (saved && fileReplayCommand(file, modules, found.real)),
     };
     const shape = finished?.shrinking ? shapeOf(scenario, violation) : null;
     return { causes: [causeKeyOf(found.violation)], shape, scenario, row };
@@ -285,7 +269,7 @@ export class ViolationCollector {
   async #violationAfterFixes(scenario: Scenario, violation: Violation): Promise<Violation | null> {
     const { pool, signal } = this.#context;
     if (signal.aborted) return null;
-    const rerun = pool.run("afterFixes", { suite: this.#suite, scenario, violation });
+    const rerun = pool.run("afterFixes", { suite: this.#suite.name, scenario, violation });
     return orNull(rerun, "a violation could not be run with the fixes of known findings", this.#context);
   }
 
@@ -304,17 +288,13 @@ export async function saveCounterexample(
   found: FoundRun,
   shrinking: Promise<FinishedViolation | null>,
   file: string,
-  context: Session & Pick<RunContext, "modules"> & { readonly suite?: AnySuite | null },
+  context: Session & Pick<RunContext, "modules"> & { readonly suite?: AnySuite },
   heedsInterrupt = false,
 ): Promise<{ readonly finished: FinishedViolation | null; readonly saved: string | null }> {
   const signal = heedsInterrupt ? new AbortController().signal : context.signal;
   const finished = await orNull(shrinking, `${found.violation.property} could not be shrunk`, { ...context, signal });
-  const failure = failureOf(
-    found,
-    finished,
-    fileReplayCommand(file, context.modules, found.real),
-    context.suite ?? null,
-  );
+  const replay = fileReplayCommand(file, context.modules, found.real);
+  const failure = failureOf(found, finished, replay, context.suite ?? null);
   return { finished, saved: context.output.writeFailure(file, failure) ? displayPath(file) : null };
 }
 

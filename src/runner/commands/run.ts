@@ -1,5 +1,3 @@
-/** Plans a campaign from its options, and runs it on worker threads or on a queue. */
-
 import { existsSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { join, resolve } from "node:path";
@@ -36,7 +34,6 @@ import { isSavedRegression } from "../scenarios/saved-regressions.ts";
 import { type LoadedScenario, realOptionsFor } from "../scenarios/scenarios.ts";
 import type { CampaignWorkers } from "../workers/campaign-workers.ts";
 import { planComparison } from "./comparison.ts";
-import { limitedToSearch } from "./single-search.ts";
 
 /** The options of `run`. Durations are in seconds. */
 export interface RunOptions extends PlanOptions, RealOptions, ReportingOptions {
@@ -133,6 +130,26 @@ export async function planCampaign(
   };
 }
 
+/** Limits a plan to the search that `--search` names or `--component` implies. Throws UsageError if it cannot be made. */
+function limitedToSearch(suite: AnySuite, plan: CampaignPlan, search: string | undefined): CampaignPlan {
+  const name = plan.component === undefined ? search : componentRuns.name;
+  if (name === undefined) return plan;
+  const option = search === undefined ? "--component" : `--search ${search}`;
+  if (name !== (search ?? name)) throw new UsageError(`${option}: --component belongs to the search ${name}`);
+  // A short campaign has some searches only if it is asked for them.
+  const limited = { ...plan, searches: [name] };
+  const rows = searchesOf(suite, limited).map(({ row }) => row);
+  const row = rows.find((one) => one.name === name);
+  if (row === undefined)
+    throw new UsageError(
+      `${option}: suite ${suite.name} has no such search; expected one of ${rows.map((one) => one.name).join(", ")}`,
+    );
+  if (row.omitted !== undefined) throw new UsageError(`${option}: there are no ${row.noun}s, because ${row.omitted}`);
+  if (!row.isMain && plan.focus !== undefined)
+    throw new UsageError(`${option}: --schedule has no effect on ${row.noun}s; leave it out`);
+  return limited;
+}
+
 /** Makes the verdict name each of these modules if none of its suites is planned. */
 async function withIdleModules(plans: readonly SuitePlan[], modules: readonly string[]): Promise<readonly SuitePlan[]> {
   const idle: string[] = [];
@@ -187,48 +204,31 @@ function withCorpus(
     throw new UsageError(
       `--shard ${shard.index + 1}/${shard.of}: ${suite.name} has only ${pluralize(runs, "run")}, none of them in this part`,
     );
-  if (shard.index > 0) return { suite, plan, corpus: [], unreadable: [] };
+  const bare = { suite, plan, corpus: [], unreadable: [] };
+  if (shard.index > 0) return bare;
   const scope = { leftOut: [THE_CORPUS, ...otherComponents(component)] };
-  if (options.corpus && component !== undefined) {
-    const named = findScenariosOfComponent(suites, suite, module, component);
-    const failures = savedFailures(suites, suite, options.reports, home);
-    const own = [...failures.entries.filter((entry) => isOfComponent(entry, component)), ...named.entries];
-    const unreadable = [...failures.unreadable, ...named.dropped];
-    return { suite, plan, corpus: own.filter((entry) => isFor(options, entry)), unreadable, scope };
-  }
-  if (!options.corpus || plan.searches !== undefined) return { suite, plan, corpus: [], unreadable: [], scope };
-  const named = findScenarios(suites, suite, module, profile.regressionsOnly || options.manifests !== undefined);
-  if (options.manifests !== undefined)
-    return {
-      suite,
-      plan,
-      corpus: [],
-      unreadable: [...named.dropped, ...named.entries.flatMap(droppedByManifests)],
-      scope,
-    };
+  const isWhole = component === undefined;
+  if (!options.corpus || (isWhole && plan.searches !== undefined)) return { ...bare, scope };
+
+  const named = isWhole
+    ? findScenarios(suites, suite, module, profile.regressionsOnly || options.manifests !== undefined)
+    : findScenariosOfComponent(suites, suite, module, component);
+  if (isWhole && options.manifests !== undefined)
+    return { ...bare, unreadable: [...named.dropped, ...named.entries.flatMap(droppedByManifests)], scope };
+
   const failures = savedFailures(suites, suite, options.reports, home);
-  const unreadable = [...failures.unreadable, ...named.dropped];
-  const all = [...failures.entries, ...named.entries];
-  const left = all.filter((entry) => realComponentsIn(entry) !== null && !isFor(options, entry));
+  const all = [...failures.entries.filter((entry) => isWhole || isOfComponent(entry, component)), ...named.entries];
   const corpus = all.filter((entry) => isFor(options, entry));
+  const planned = { suite, plan, corpus, unreadable: [...failures.unreadable, ...named.dropped] };
+  if (!isWhole) return { ...planned, scope };
+
+  const left = all.filter((entry) => realComponentsIn(entry) !== null && !isFor(options, entry));
   if (left.length === 0)
-    return {
-      suite,
-      plan,
-      corpus,
-      unreadable,
-      ...(profile.regressionsOnly && { scope: { leftOut: [NAMED_SCENARIOS] } }),
-    };
+    return profile.regressionsOnly ? { ...planned, scope: { leftOut: [NAMED_SCENARIOS] } } : planned;
   const files = left.map(({ file }) => file);
   const campaign = [...(suite.campaign ?? []), remark("scenarios/need-real", files)];
   const leftOut = [`${pluralize(left.length, "file")} for real components`];
-  return {
-    suite: { ...suite, campaign },
-    plan,
-    corpus,
-    unreadable,
-    scope: { leftOut },
-  };
+  return { ...planned, suite: { ...suite, campaign }, scope: { leftOut } };
 }
 
 /**

@@ -43,8 +43,8 @@ export interface ShrinkControl {
 }
 
 /** Returns the time limit of shrinking: the given one, or the default of the suite. */
-export function shrinkSecondsOf(suite: AnySuite | null, given: number | undefined): number {
-  return given ?? suite?.slowShrinking?.secondsMax ?? SHRINK_SECONDS;
+export function shrinkSecondsOf(suite: AnySuite, given: number | undefined): number {
+  return given ?? suite.slowShrinking?.secondsMax ?? SHRINK_SECONDS;
 }
 
 /** Computes what the failure file of a violation needs. With `control`, shrinking uses all workers. */
