@@ -46,12 +46,7 @@ export function isCounting(): boolean {
 }
 
 function countersOf(layout: string, size: number): Uint32Array {
-  let counts = counters.get(layout);
-  if (counts === undefined) {
-    counts = new Uint32Array(size);
-    counters.set(layout, counts);
-  }
-  return counts;
+  return counters.getOrInsertComputed(layout, () => new Uint32Array(size));
 }
 
 /**

@@ -81,9 +81,8 @@ function watchVariables(env: NodeJS.ProcessEnv, names: Set<string>): NodeJS.Proc
 const wordsByFile = new Map<string, ReadonlySet<string>>();
 
 function wordsIn(file: string): ReadonlySet<string> {
-  if (!wordsByFile.has(file))
-    wordsByFile.set(file, new Set(existsSync(file) ? fs.readFileSync(file, "utf8").match(/\w+/g) : []));
-  return wordsByFile.get(file)!;
+  const read = () => new Set(existsSync(file) ? fs.readFileSync(file, "utf8").match(/\w+/g) : []);
+  return wordsByFile.getOrInsertComputed(file, read);
 }
 
 /** Paths do not count, because each machine has the project in another folder. */

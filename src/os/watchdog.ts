@@ -103,8 +103,7 @@ export class Watchdog<Site> {
   /** @param program the program's main file */
   constructor(program: string, captureStack: () => readonly Site[], limitMs = STEP_LIMIT_MS) {
     const key = `${limitMs} ${program}`;
-    if (!histories.has(key)) histories.set(key, { endless: new Set(), slowestMs: { boot: 0, step: 0 } });
-    this.#history = histories.get(key)!;
+    this.#history = histories.getOrInsert(key, { endless: new Set(), slowestMs: { boot: 0, step: 0 } });
     this.#captureStack = captureStack;
     this.#limitMs = limitMs;
   }

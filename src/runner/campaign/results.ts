@@ -28,10 +28,9 @@ export function mergeResults(
     if (of === 1 || result.suites.some(({ runHashes }) => runHashes === undefined))
       throw new UsageError(`${file}: expected the result of a shard, as run --shard ${index + 1}/4 writes it`);
     for (const [name, value] of Object.entries(identityOf(result))) {
-      const first = expected.get(name) ?? { file, value };
+      const first = expected.getOrInsert(name, { file, value });
       if (value !== first.value)
         throw new UsageError(`${file}: expected ${name} ${first.value}, as in ${first.file}, not ${value}`);
-      expected.set(name, first);
     }
     const changed = changedSources(parts[0]!.result, result);
     if (changed.length > 0)
@@ -40,12 +39,11 @@ export function mergeResults(
       );
     for (const { suite, fingerprint } of result.suites) {
       if (fingerprint === undefined) continue;
-      const first = systems.get(suite) ?? { file, fingerprint };
+      const first = systems.getOrInsert(suite, { file, fingerprint });
       if (fingerprint !== first.fingerprint)
         throw new UsageError(
           `${file}: has tested another system than ${first.file}: the same runs of ${printable(suite)} differ, or the variables or files that it reads. Run all shards with the same environment variables and files, and try --self-check`,
         );
-      systems.set(suite, first);
     }
     if (seen.has(index)) throw new UsageError(`${file}: has shard ${index + 1}, and so has ${seen.get(index)}`);
     seen.set(index, file);

@@ -181,9 +181,9 @@ export class Triage implements Screen {
   }
 
   #rememberNew({ run, violation }: FoundViolation): void {
-    const causes = this.#newRuns.get(violation.property) ?? new Map<string, number>();
+    const causes = this.#newRuns.getOrInsert(violation.property, new Map());
     const cause = causeKeyOf(violation);
-    this.#newRuns.set(violation.property, causes.set(cause, Math.min(causes.get(cause) ?? run, run)));
+    causes.set(cause, Math.min(causes.get(cause) ?? run, run));
   }
 
   #addPreexisting(found: FoundViolation): void {
@@ -204,9 +204,8 @@ export class Triage implements Screen {
 
   /** Whether the file of a finding is one of seatrial's own, or is older than the change. */
   #isAccepted(file: string): boolean {
-    if (!this.#accepted.has(file))
-      this.#accepted.set(file, isFindingOfSeatrial(file) || this.#comparer.hasSameFile(file));
-    return this.#accepted.get(file)!;
+    const accepts = () => isFindingOfSeatrial(file) || this.#comparer.hasSameFile(file);
+    return this.#accepted.getOrInsertComputed(file, accepts);
   }
 
   #findingsOf(ids: readonly string[]): readonly KnownFinding[] {

@@ -13,8 +13,7 @@ export class HitSum {
 
   add(hits: readonly FileHits[], times = 1): void {
     for (const { layout, counts } of hits) {
-      const sums = this.#counts.get(layout) ?? new Float64Array(counts.length);
-      this.#counts.set(layout, sums);
+      const sums = this.#counts.getOrInsertComputed(layout, () => new Float64Array(counts.length));
       for (let i = 0; i < counts.length; i++) sums[i]! += counts[i]! * times;
     }
   }

@@ -22,8 +22,7 @@ export function measuringAttempts(strategy: Strategy, meter: ThreadCoverage, mea
       make() {
         const { value, hits } = meter.measure(() => attempt.make() as AttemptOutcome);
         own.results[index] = { hash: value.result.hash, reached: value.result.reached };
-        for (const { layout, counts } of hits)
-          own.counts.set(layout, (own.counts.get(layout) ?? new Map()).set(index, counts));
+        for (const { layout, counts } of hits) own.counts.getOrInsert(layout, new Map()).set(index, counts);
         return value;
       },
     }));

@@ -50,14 +50,12 @@ export function currentBaseTest(): BaseTest | undefined {
 export async function baseSuitesIn(test: BaseTest, module: string, query: string, load: Load) {
   const earlier = test.modules[realpathSync(module)];
   if (!earlier) return [];
-  if (!loaded.has(earlier + query)) loaded.set(earlier + query, loadJoined(test, earlier, query, load));
-  return loaded.get(earlier + query)!;
+  return loaded.getOrInsertComputed(earlier + query, () => loadJoined(test, earlier, query, load));
 }
 
 async function loadJoined(test: BaseTest, earlier: string, query: string, load: Load): Promise<readonly AnySuite[]> {
   // An edition loads only those modules again that its edits affect.
-  const known = definitions.get(query) ?? new Map(definitions.get(""));
-  definitions.set(query, known);
+  const known = definitions.getOrInsertComputed(query, () => new Map(definitions.get("")));
   const record = (definition: Definition) => known.set(definition.id, definition).get(definition.id)!;
   const present: AnySuite[] = [];
   const current = realpathSync(process.cwd());

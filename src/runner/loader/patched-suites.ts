@@ -42,8 +42,11 @@ export class PatchedSuites {
    */
   suite(name: string, patches: readonly Patch[] = []): Promise<AnySuite> {
     const key = JSON.stringify([name, ...patches.map((patch) => patch.name)]);
-    if (!this.#suites.has(key)) this.#suites.set(key, this.#load(name, patches));
-    return this.#suites.get(key)!;
+    return this.#suites.getOrInsertComputed(key, async () => {
+      // The edited suite shares modules with the original, which has to be loaded first.
+      if (patches.length > 0) await this.suite(name);
+      return suiteNamed(await loadVariant({ ...this.#variant, patches }, [name]), name);
+    });
   }
 
   /**
@@ -53,20 +56,11 @@ export class PatchedSuites {
    * @param sources the sources by the URLs of their files
    */
   edition(name: string, id: string, sources: Readonly<Record<string, string>>): Promise<Edition> {
-    const load = async () => {
+    return this.#editions.getOrInsertComputed(JSON.stringify([name, id]), async () => {
       await this.suite(name);
       const { suites, unused } = await loadEdition(this.#variant, [name], sources);
       return { suite: suiteNamed(suites, name), used: Object.keys(sources).filter((url) => !unused.includes(url)) };
-    };
-    const key = JSON.stringify([name, id]);
-    if (!this.#editions.has(key)) this.#editions.set(key, load());
-    return this.#editions.get(key)!;
-  }
-
-  async #load(name: string, patches: readonly Patch[]): Promise<AnySuite> {
-    // The edited suite shares modules with the original, which has to be loaded first.
-    if (patches.length > 0) await this.suite(name);
-    return suiteNamed(await loadVariant({ ...this.#variant, patches }, [name]), name);
+    });
   }
 }
 

@@ -142,10 +142,7 @@ async function candidatesOf(suites: readonly AnySuite[], modules: readonly strin
       module === null
         ? (await listModelsOf(suite)).map((file) => ({ ...file, obstacle: null, byDefault: "all" as const }))
         : await projectFilesOf(suite, module);
-    for (const file of files) {
-      if (!candidates.has(file.file)) candidates.set(file.file, { ...file, suites: [] });
-      candidates.get(file.file)!.suites.push(suite.name);
-    }
+    for (const file of files) candidates.getOrInsert(file.file, { ...file, suites: [] }).suites.push(suite.name);
   }
   return candidates;
 }

@@ -123,8 +123,8 @@ export class Reach {
 
   *#setsHitBy(hits: readonly FileHits[]): Generator<RunSet> {
     for (const { layout, counts } of hits) {
-      if (!this.#byLayout.has(layout)) this.#byLayout.set(layout, this.#runsIn(JSON.parse(layout) as FileCoverage));
-      for (const [counter, runs] of this.#byLayout.get(layout) ?? []) if (counts[counter]! > 0) yield runs;
+      const byCounter = this.#byLayout.getOrInsertComputed(layout, () => this.#runsIn(JSON.parse(layout)));
+      for (const [counter, runs] of byCounter ?? []) if (counts[counter]! > 0) yield runs;
     }
   }
 

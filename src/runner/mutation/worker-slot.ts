@@ -1,3 +1,4 @@
+import { timeLimit } from "../tasks/abort.ts";
 import type { SuiteTasks } from "../tasks/tasks.ts";
 import { type PoolOptions, WorkerDeath, WorkerPool } from "../workers/pool.ts";
 
@@ -34,20 +35,13 @@ export class WorkerSlot {
     secondsMax = Number.POSITIVE_INFINITY,
   ): Promise<SuiteTasks[K]["output"]> {
     this.#pool ??= new WorkerPool({ ...this.#options, workers: 1 });
-    const controller = new AbortController();
-    const interrupt = () => controller.abort("interrupted");
-    const timeout = new WorkerTimeout(`it took longer than ${secondsMax} s`);
-    const timeOut = () => controller.abort(timeout);
-    const timer = setTimeout(timeOut, Math.min(secondsMax * 1000, 2 ** 31 - 1));
-    if (this.#signal.aborted) interrupt();
-    this.#signal.addEventListener("abort", interrupt);
+    const limit = timeLimit(secondsMax);
+    const signal = AbortSignal.any([this.#signal, limit]);
     try {
-      return (await this.#pool.run<keyof SuiteTasks>(kind, input, controller.signal)) as SuiteTasks[K]["output"];
+      return (await this.#pool.run<keyof SuiteTasks>(kind, input, signal)) as SuiteTasks[K]["output"];
     } catch (error) {
-      throw error instanceof WorkerDeath && controller.signal.reason === timeout ? timeout : error;
-    } finally {
-      clearTimeout(timer);
-      this.#signal.removeEventListener("abort", interrupt);
+      const isLate = error instanceof WorkerDeath && limit.aborted;
+      throw isLate ? new WorkerTimeout(`it took longer than ${secondsMax} s`) : error;
     }
   }
 

@@ -37,8 +37,7 @@ export class Damage {
 
   /** Remembers a value of a real state. Returns whether it is a new string, number or boolean of a label with few values. */
   learn({ label, value }: Place): boolean {
-    const values = this.#byLabel.get(label) ?? [];
-    this.#byLabel.set(label, values);
+    const values = this.#byLabel.getOrInsert(label, []);
     const isNew = !values.includes(value);
     if (isNew) values[values.length < VALUES_MAX ? values.length : this.below(VALUES_MAX)] = value;
     if (typeof value === "string") this.#texts.add(value);

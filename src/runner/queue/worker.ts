@@ -240,10 +240,7 @@ export class QueueWorker {
    */
   #announce(campaign: string, isBusy: () => boolean) {
     let silence = 0;
-    let end = () => {};
-    const ended = new Promise<void>((resolve) => {
-      end = resolve;
-    });
+    const { promise: ended, resolve: end } = Promise.withResolvers<void>();
     const timer = setInterval(() => {
       if (this.#connection.redis.status === "ready") silence++;
       if (silence > SILENCE_SECONDS && !isBusy()) end();

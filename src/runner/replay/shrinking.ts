@@ -1,4 +1,5 @@
 /** Shrinks a counterexample on all workers, with progress and a time limit. */
+
 import { performance } from "node:perf_hooks";
 import type { Violation } from "../../engine/harness/run/run.ts";
 import { SHRINK_BUDGET } from "../../engine/harness/shrinking/shrink.ts";
@@ -10,6 +11,7 @@ import { HIDDEN } from "../../engine/narration/redactor.ts";
 import { formatSeconds } from "../../engine/reporters/format.ts";
 import type { FinishedViolation } from "../scenarios/failure-files.ts";
 import { outsidePromiseJobs } from "../scenarios/outside-promises.ts";
+import { timeLimit } from "../tasks/abort.ts";
 import type { FinishTask, TaskRunner } from "../tasks/tasks.ts";
 import { type Progress, secondsSince } from "../workers/progress.ts";
 import { countActions } from "./report.ts";
@@ -148,17 +150,13 @@ async function runOnWorker(
   cancelled: SharedArrayBuffer,
   { runSecondsMax }: ShrinkControl,
 ): Promise<TrialOutcome> {
-  const limit = new AbortController();
   // The search for another cause repeats the run with many fixes, so the limit of one run does not apply to it.
-  const ms = trial.otherCauses === "all" ? Number.POSITIVE_INFINITY : runSecondsMax * 1000;
-  const timer = setTimeout(() => limit.abort("the trial took too long"), Math.min(ms, 2 ** 31 - 1)).unref();
+  const limit = timeLimit(trial.otherCauses === "all" ? Number.POSITIVE_INFINITY : runSecondsMax);
   try {
-    return await pool.run("trial", { suite, bug, ...trial, cancelled }, limit.signal);
+    return await pool.run("trial", { suite, bug, ...trial, cancelled }, limit);
   } catch (error) {
     if ((error as Error).name !== "WorkerDeath") throw error;
     return NO_OUTCOME;
-  } finally {
-    clearTimeout(timer);
   }
 }
 

@@ -1,6 +1,6 @@
 /** Computes the compact form of a scenario, without defaults, and its digest. */
 
-import { createHash } from "node:crypto";
+import { hash } from "node:crypto";
 import { isObject } from "../../../models/kernel/index.ts";
 import type { Scenario } from "../../engine/harness/suite/scenario.ts";
 import { validate } from "../../engine/harness/suite/schema.ts";
@@ -13,10 +13,7 @@ type Fields = Record<string, unknown>;
 export function scenarioDigest(suite: AnySuite, scenario: Scenario): string {
   const { title: _title, expect: _expect, module: _module, inputs: _inputs, ...rest } = scenario;
   const plain: unknown = JSON.parse(JSON.stringify(rest));
-  return createHash("sha256")
-    .update(decodedText(suite, plain) ?? canonical(plain))
-    .digest("hex")
-    .slice(0, 12);
+  return hash("sha256", decodedText(suite, plain) ?? canonical(plain)).slice(0, 12);
 }
 
 /** The scenario without the fields that its schema would fill in with the same values. */

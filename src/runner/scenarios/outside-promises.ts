@@ -11,13 +11,5 @@ export async function outsidePromiseJobs<T>(
   work: () => T,
 ): Promise<Awaited<T>> {
   if (![suites].flat().some(({ hasAsyncClients }) => hasAsyncClients === true)) return await inScope(work);
-  return await new Promise<T>((resolve, reject) =>
-    setImmediate(() => {
-      try {
-        resolve(inScope(work));
-      } catch (error) {
-        reject(error);
-      }
-    }),
-  );
+  return await new Promise<T>((resolve) => setImmediate(() => resolve(Promise.try(() => inScope(work)))));
 }

@@ -119,8 +119,7 @@ export class Places {
   #shortText(frames: readonly Frame[]): string {
     const shorten = (frame: Frame) => {
       const name = frame.file.slice(frame.file.lastIndexOf("/") + 1);
-      if (!this.#files.has(name)) this.#files.set(name, frame.file);
-      return this.#files.get(name) === frame.file ? { ...frame, file: name } : frame;
+      return this.#files.getOrInsert(name, frame.file) === frame.file ? { ...frame, file: name } : frame;
     };
     return framesText(frames.map(shorten));
   }
@@ -130,8 +129,7 @@ export class Places {
   }
 
   #codeOf(step: TracedStep): StepCode | null {
-    if (!this.#code.has(step)) this.#code.set(step, codeOfStep(step));
-    return this.#code.get(step)!;
+    return this.#code.getOrInsertComputed(step, codeOfStep);
   }
 }
 

@@ -184,13 +184,11 @@ export class WorkLog {
   }
 
   #touch(step: TracedStep, { subject, worker }: Span): Work {
-    const subjects = this.#work.get(step.process.id) ?? new BoundedMap<string, Map<string, Work>>(SUBJECTS_MAX);
-    this.#work.set(step.process.id, subjects);
+    const subjects = this.#work.getOrInsertComputed(step.process.id, () => new BoundedMap(SUBJECTS_MAX));
     const workers = subjects.get(subject) ?? new Map<string, Work>();
     subjects.set(subject, workers);
-    const work = workers.get(worker) ?? { last: step, rules: new Map() };
+    const work = workers.getOrInsertComputed(worker, () => ({ last: step, rules: new Map() }));
     work.last = step;
-    workers.set(worker, work);
     return work;
   }
 }

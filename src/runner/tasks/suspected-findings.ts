@@ -10,10 +10,7 @@ type Suspect = ReturnType<typeof findingNamed>;
 const LOADED = new Map<string, Suspect>();
 
 function suspectsOf(violation: Violation): readonly Suspect[] {
-  return suspectedFindingsOf(violation).map((id) => {
-    if (!LOADED.has(id)) LOADED.set(id, findingNamed(id));
-    return LOADED.get(id)!;
-  });
+  return suspectedFindingsOf(violation).map((id) => LOADED.getOrInsertComputed(id, findingNamed));
 }
 
 export function fixesSuspectedBy(violation: Violation): readonly Patch[] {

@@ -1,4 +1,5 @@
 /** Collects the runs that one test makes with `assertScenario`, and judges them as a campaign's. */
+
 import { limitsOf, reasonOf, referenceLines, type UnmetObligation } from "../../engine/checkers/decide.ts";
 import {
   addRun,
@@ -20,6 +21,7 @@ import { withPropertyNames } from "../../engine/narration/property-names.ts";
 import { printable } from "../../engine/narration/text.ts";
 import { NO_COLORS } from "../../engine/reporters/colors.ts";
 import { verdictLine } from "../../engine/reporters/screen/layout.ts";
+import { sumBy } from "../../engine/simulator/collections.ts";
 import { manualPath } from "../files/project.ts";
 import { warn } from "../files/writing.ts";
 import { withOnlyProperties } from "../loader/suites.ts";
@@ -75,13 +77,11 @@ export class AssertedRuns {
   }
 
   #runsOf({ place, generator, properties }: Assertion): Runs {
-    const byKey = this.#runs.get(generator) ?? new Map<string, Runs>();
-    this.#runs.set(generator, byKey);
-    const key = JSON.stringify([place, properties]);
     const isGenerated = generator !== undefined;
-    if (!byKey.has(key))
-      byKey.set(key, { properties, isGenerated, sums: emptyTotals(), runsAtThrow: Number.NEGATIVE_INFINITY });
-    return byKey.get(key)!;
+    const create = () => ({ properties, isGenerated, sums: emptyTotals(), runsAtThrow: Number.NEGATIVE_INFINITY });
+    return this.#runs
+      .getOrInsert(generator, new Map())
+      .getOrInsertComputed(JSON.stringify([place, properties]), create);
   }
 
   /** Throws if the runs leave the test undecided, and otherwise prints the limits of its pass. */
@@ -128,5 +128,5 @@ export class AssertedRuns {
 }
 
 function countOf(all: readonly Runs[]): number {
-  return all.reduce((count, { sums }) => count + sums.runs, 0);
+  return sumBy(all, ({ sums }) => sums.runs);
 }

@@ -35,9 +35,7 @@ import { reportError } from "./test-run.ts";
 const commandLines = new Map<string, PlainWorker | null>();
 
 function commandLineOf(modules: readonly string[]): PlainWorker | null {
-  const key = modules.join();
-  if (!commandLines.has(key)) commandLines.set(key, commandLineWorker(modules));
-  return commandLines.get(key) ?? null;
+  return commandLines.getOrInsertComputed(modules.join(), () => commandLineWorker(modules));
 }
 
 export class ScenarioAsserter {
@@ -86,12 +84,8 @@ export class ScenarioAsserter {
     const whole = properties === null ? tested : runToEnding(this.#suite, scenario);
     if (verdict.kind === "unknown") {
       const reason = `? ${withPropertyNames([this.#suite], verdict.reason)}`;
-      throw this.#failure(
-        "unknown",
-        [reason, ...referenceLines(manualPath(), "unknown", causesOfRun(result))],
-        run,
-        whole,
-      );
+      const references = referenceLines(manualPath(), "unknown", causesOfRun(result));
+      throw this.#failure("unknown", [reason, ...references], run, whole);
     }
     const { property, explanation } = verdict.violation;
     const name = propertyNameIn(this.#suite, property);

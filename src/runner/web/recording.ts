@@ -190,8 +190,7 @@ class Recorder {
   }
 
   #remember(id: ProcessId, state: unknown): void {
-    const known = this.#states.get(id) ?? [];
-    this.#states.set(id, known);
+    const known = this.#states.getOrInsert(id, []);
     if (known.at(-1)?.state !== state || known.length === 0) known.push({ moment: this.#moment, state });
   }
 }

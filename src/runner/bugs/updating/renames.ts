@@ -70,13 +70,12 @@ export class Renames {
   }
 
   #module(file: string): ComparedModule {
-    if (!this.#modules.has(file)) {
+    return this.#modules.getOrInsertComputed(file, () => {
       const before = readable(this.sources.before(file));
       const after = readable(this.sources.after(file));
       const pairs = before.statements.flatMap((one) => align(one.items, successorOf(one, before, after)?.items ?? []));
-      this.#modules.set(file, { before, after, pairs: Map.groupBy(pairs, ([{ text }]) => text) });
-    }
-    return this.#modules.get(file)!;
+      return { before, after, pairs: Map.groupBy(pairs, ([{ text }]) => text) };
+    });
   }
 }
 

@@ -54,10 +54,8 @@ function sourcesSince(since: string): Sources {
   const changed = [...new Set(changedSince(revision).flatMap(({ file, earlierFile }) => [earlierFile, file]))];
   const after = (file: string) => (isFile(file) ? readFileSync(file, "utf8") : "");
   const earlier = new Map<string, string>();
-  const before = (file: string) => {
-    if (!earlier.has(file)) earlier.set(file, changed.includes(file) ? readAtRevision(revision, file) : after(file));
-    return earlier.get(file)!;
-  };
+  const before = (file: string) =>
+    earlier.getOrInsertComputed(file, () => (changed.includes(file) ? readAtRevision(revision, file) : after(file)));
   return { changed, before, after };
 }
 

@@ -68,8 +68,8 @@ export class Declarations {
     const numbers = new Map<string, number>();
     const labelOf = ({ key, pieces, isOfPackage }: Binding) => {
       for (const { module, node } of pieces) found.set(node, module);
-      if (!numbers.has(key)) numbers.set(key, numbers.size);
-      return isOfPackage ? key : numbers.get(key);
+      const number = numbers.getOrInsert(key, numbers.size);
+      return isOfPackage ? key : number;
     };
     const texts: string[] = [];
     // Iterating over a Map also visits the entries that the loop adds.

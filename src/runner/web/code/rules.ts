@@ -54,10 +54,8 @@ export class CodeFinder {
 
   /** Returns the lines of a source file, or an empty list if the page does not include the file. */
   linesOf(path: string): readonly string[] {
-    const lines =
-      this.#lines.get(path) ?? this.#sources.files.find((file) => file.path === path)?.text.split(/\r?\n/) ?? [];
-    this.#lines.set(path, lines);
-    return lines;
+    const split = () => this.#sources.files.find((file) => file.path === path)?.text.split(/\r?\n/) ?? [];
+    return this.#lines.getOrInsertComputed(path, split);
   }
 
   /**
