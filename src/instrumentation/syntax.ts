@@ -88,6 +88,17 @@ export function atBodyStart(block: SyntaxNode, text: string): Insertion {
   return { offset: directive.end, text: (directive.value as SyntaxNode).end === directive.end ? `;${text}` : text };
 }
 
+export function lineOf(node: SyntaxNode): number {
+  return node.loc.start.line;
+}
+
+/** Returns the name that an identifier or a key has, or the last part of a member such as `a.b`. */
+export function lastNameOf(node: SyntaxNode | null | undefined): string | undefined {
+  const named = node?.property ?? node;
+  if (named?.type === "PrivateName") return `#${named.id!.name}`;
+  return named?.type === "StringLiteral" ? String(named.value) : named?.name;
+}
+
 /** Returns the identifier that a declaration introduces. For `namespace A.B`, that is `A`. */
 export function idOf(node: SyntaxNode): SyntaxNode | undefined {
   let id = node.id ?? undefined;

@@ -15,3 +15,9 @@ export function packageNameOf(request: string): string | undefined {
 export function packageRootOf(directory: string): string {
   return foldersUpFrom(directory).find((folder) => existsSync(join(folder, "package.json"))) ?? directory;
 }
+
+/** Returns the folder in which Node would find a package that is imported from `from`, if it is installed. */
+export function findPackage(name: string, from: string): string | undefined {
+  const folders = foldersUpFrom(from).map((folder) => join(folder, "node_modules", name));
+  return folders.find((folder) => existsSync(join(folder, "package.json")));
+}

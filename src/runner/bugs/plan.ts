@@ -1,6 +1,6 @@
-import { isObject } from "../../../models/kernel/index.ts";
 import { type CampaignPlan, RUNS_UNBOUNDED, scenarioOf } from "../../engine/harness/campaign/campaign.ts";
 import type { AnySuite } from "../../engine/harness/suite/suite.ts";
+import { valueAt } from "../files/document.ts";
 import { UsageError } from "../files/usage-error.ts";
 import { loadSuites } from "../loader/suites.ts";
 import { outsidePromiseJobs } from "../scenarios/outside-promises.ts";
@@ -79,9 +79,5 @@ function planSearch(entry: CataloguedBug, suites: readonly AnySuite[], options: 
 function isGenerated(path: readonly PropertyKey[], focus: unknown): boolean {
   if (focus === undefined) return true;
   const list = path.findIndex((key) => typeof key === "number");
-  return (
-    list >= 0 &&
-    path.slice(0, list).reduce<unknown>((part, key) => (isObject(part) ? part[String(key)] : undefined), focus) ===
-      undefined
-  );
+  return list >= 0 && valueAt(focus, path.slice(0, list).map(String)) === undefined;
 }

@@ -1,7 +1,7 @@
 /** Line, branch and function coverage of `run --coverage`. */
 
 import { realOf } from "../../engine/harness/edits/variant.ts";
-import { type FileCoverage, mergeCodeCoverage } from "../../engine/harness/results/code-coverage.ts";
+import { type FileCoverage, keyOfFile, mergeCodeCoverage } from "../../engine/harness/results/code-coverage.ts";
 import type { CampaignResult } from "../../engine/harness/results/result.ts";
 import type { AnySuite } from "../../engine/harness/suite/suite.ts";
 import { readSource } from "../../os/own-files.ts";
@@ -215,9 +215,9 @@ function programFilesOrNone(suite: AnySuite): readonly string[] {
 
 /** Returns zero-hit coverage entries for the files that have executable code but were not measured. */
 function uncovered(files: readonly SourceFile[], measured: readonly FileCoverage[]): readonly FileCoverage[] {
-  const known = new Set(measured.map(({ origin, path }) => `${origin}:${path}`));
+  const known = new Set(measured.map(keyOfFile));
   return files
-    .filter(({ origin, path }) => !known.has(`${origin}:${path}`))
+    .filter((file) => !known.has(keyOfFile(file)))
     .map(withoutHits)
     .filter(({ lines, branches, functions }) => lines.length + branches.length + functions.length > 0);
 }

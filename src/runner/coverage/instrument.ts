@@ -22,7 +22,7 @@ const INLINED_GETTER = `void(${GETTER}Array??${GETTER}())`;
  * @throws SyntaxError that names the file
  */
 export function instrumentForCoverage(file: SourceFile, source: string): string {
-  const probes = probesOf(file, source);
+  const { probes } = analyzeSource(file, source);
   if (probes.counters === 0 && !file.countsAll) return source;
   const layout = JSON.stringify(JSON.stringify(layoutWith(file, source, probes)));
   // Both declarations are hoisted: in a cycle of imports, a function may be called before its module is evaluated.
@@ -43,17 +43,13 @@ export function instrumentForCoverage(file: SourceFile, source: string): string 
  * @throws SyntaxError that names the file
  */
 export function layoutOf(file: SourceFile, source: string): FileCoverage {
-  const compute = () => layoutWith(file, source, probesOf(file, source));
+  const compute = () => layoutWith(file, source, analyzeSource(file, source).probes);
   if (file.origin === "project") return compute();
   return JSON.parse(cachedText(["layout", file.path, source], () => JSON.stringify(compute())));
 }
 
 function layoutWith(file: SourceFile, source: string, probes: Probes): FileCoverage {
   return { origin: file.origin, path: file.path, sourceHash: hashSource(source), ...probes.layout };
-}
-
-function probesOf(file: SourceFile, source: string): Probes {
-  return analyzeSource(file, source).probes;
 }
 
 /**

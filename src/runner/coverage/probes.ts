@@ -5,6 +5,8 @@ import {
   childrenOf,
   FUNCTIONS,
   LOOPS,
+  lastNameOf,
+  lineOf,
   STATEMENT_LISTS,
   type SyntaxNode,
 } from "../../instrumentation/syntax.ts";
@@ -64,15 +66,9 @@ export function placeProbes(program: SyntaxNode, options: ProbeOptions): Probes 
 
 /** Returns the smallest of the spans that contain a part of the source. */
 export function smallestAround<T extends Span>({ start, end }: Span, spans: readonly T[]): T | undefined {
-  let smallest: T | undefined;
-  for (const span of spans)
-    if (
-      span.start <= start &&
-      end <= span.end &&
-      span.end - span.start < (smallest ? smallest.end - smallest.start : Infinity)
-    )
-      smallest = span;
-  return smallest;
+  const lengthOf = (span: Span) => span.end - span.start;
+  const around = spans.filter((span) => span.start <= start && end <= span.end);
+  return around.sort((a, b) => lengthOf(a) - lengthOf(b))[0];
 }
 
 /** Returns the part of a call after the function, which an optional call may skip. */
@@ -303,10 +299,6 @@ class ProbePlacer {
   }
 }
 
-function lineOf(node: SyntaxNode): number {
-  return node.loc.start.line;
-}
-
 /** Whether a node is a statement that does something when it is reached. Declarations of functions and types do not. */
 function isExecutable(node: SyntaxNode): boolean {
   if (node.declare === true) return false;
@@ -357,8 +349,5 @@ function isCalledAtOnce(node: SyntaxNode, { type, callee }: SyntaxNode): boolean
 export function nameOf(node: SyntaxNode, parent: SyntaxNode): string {
   const isAssigned = parent.init === node || parent.value === node || parent.right === node;
   const target = node.id ?? node.key ?? (isAssigned ? (parent.id ?? parent.key ?? parent.left) : undefined);
-  const named = target?.property ?? target;
-  if (named?.type === "PrivateName") return `#${named.id!.name}`;
-  if (named?.type === "StringLiteral") return String(named.value);
-  return named?.name ?? "(anonymous)";
+  return lastNameOf(target) ?? "(anonymous)";
 }

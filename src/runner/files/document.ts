@@ -12,7 +12,7 @@ import { archivedText } from "../../os/own-files.ts";
 import { checkDocumentText } from "./document-limits.ts";
 import { isInLibrary, parseLibraryYaml } from "./library-yaml.ts";
 import { readOctalsInObjects } from "./octals.ts";
-import { foreignLineIn, tabIndentIn, withoutPasteMarks } from "./pasted-text.ts";
+import { explainSyntaxErrors, withoutPasteMarks } from "./pasted-text.ts";
 import { asUsage, UsageError } from "./usage-error.ts";
 
 /** The most errors that a message about one file lists. */
@@ -150,26 +150,20 @@ export class SourceDocument {
     if (this.#parsed !== null) return this.#parsed;
     const lines = new LineCounter();
     const document = parseDocument(this.#text, { lineCounter: lines, prettyErrors: false, logLevel: "error" });
-    const foreign = document.errors.length > 0 ? foreignLineIn(this.#text) : null;
-    if (foreign !== null) throw new UsageError(`${this.file}:${foreign.line}:1: not well-formed: ${foreign.message}`);
-    const tab = document.errors.length > 0 ? tabIndentIn(this.#text) : null;
-    if (tab !== null)
-      throw new UsageError(
-        `${this.file}:${tab}:1: not well-formed: this line is indented with a tab, but YAML allows only spaces`,
-      );
-    if (document.errors.length > 0)
-      throw new UsageError(
-        ...document.errors.slice(0, 10).map(({ pos, code, message }) => {
-          const { line, col } = lines.linePos(pos[0]);
-          const cause =
-            code === "MULTIPLE_DOCS"
-              ? "a second document begins here: expected only one"
-              : withoutQuotedSource(message);
-          return `${this.file}:${line}:${col}: not well-formed: ${cause}`;
-        }),
-      );
+    if (document.errors.length > 0) throw new UsageError(...this.#describeSyntax(document, lines));
     this.#parsed = { document, lines };
     return this.#parsed;
+  }
+
+  #describeSyntax({ errors }: Document.Parsed, lines: LineCounter): readonly string[] {
+    const cause = explainSyntaxErrors(this.#text);
+    if (cause !== null) return [`${this.file}:${cause.line}:1: not well-formed: ${cause.message}`];
+    return errors.slice(0, 10).map(({ pos, code, message }) => {
+      const { line, col } = lines.linePos(pos[0]);
+      const text =
+        code === "MULTIPLE_DOCS" ? "a second document begins here: expected only one" : withoutQuotedSource(message);
+      return `${this.file}:${line}:${col}: not well-formed: ${text}`;
+    });
   }
 }
 
@@ -222,7 +216,7 @@ function jsonIn(text: string): unknown {
   }
 }
 
-function valueAt(value: unknown, path: readonly (string | number)[]): unknown {
+export function valueAt(value: unknown, path: readonly (string | number)[]): unknown {
   let at = value;
   for (const key of path) {
     if (typeof at !== "object" || at === null) return undefined;

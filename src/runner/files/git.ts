@@ -60,9 +60,9 @@ function git(directory: string, args: readonly string[], variables: Variables = 
   return stdout;
 }
 
-function gitOrNull(directory: string, args: readonly string[], variables: Variables = {}): string | null {
+function gitOrNull(directory: string, args: readonly string[]): string | null {
   try {
-    return git(directory, args, variables).trim();
+    return git(directory, args).trim();
   } catch {
     return null;
   }
@@ -175,8 +175,9 @@ export function exportRevision(revision: Revision, folder: string): void {
     if (isCheckedOut(join(top, path))) exportRevision(submoduleAt(join(top, path), id), join(folder, path));
 }
 
-function isCheckedOut(submodule: string): boolean {
-  return existsSync(join(submodule, ".git"));
+/** Whether a folder is the top of a working tree. In any other, Git would answer for the repository around it. */
+export function isCheckedOut(folder: string): boolean {
+  return existsSync(join(folder, ".git"));
 }
 
 /** Returns the path of a file from the top of the current directory's repository, or null if it has no such file. */

@@ -10,7 +10,13 @@ const DECIMAL = /^-?(?:0|[1-9]\d*)(?:\.\d+)?$/;
 /** Everything that either parser may take for a number. */
 const NUMERIC = /^[-+]?(?:0[box][\da-f_]+|[\d_]*\.?[\d_]*(?:e[-+]?\d+)?)$/i;
 
-let parse: ((text: string) => unknown) | undefined;
+const SCHEMA = CORE_SCHEMA.withTags(
+  defineScalarTag("tag:yaml.org,2002:int", {
+    implicit: true,
+    resolve: (text) => (isDecimal(text) ? Number(text) : NOT_RESOLVED),
+    identify: () => false,
+  }),
+);
 
 /** Whether a file is in seatrial's own folder `scenarios`. */
 export function isInLibrary(file: string): boolean {
@@ -19,22 +25,11 @@ export function isInLibrary(file: string): boolean {
 
 /** Returns undefined if the text needs the other parser, because it has an error, or a number such as `0644`. */
 export function parseLibraryYaml(text: string): unknown {
-  parse ??= createParser();
   try {
-    return parse(text);
+    return load(text, { schema: SCHEMA });
   } catch {
     return undefined;
   }
-}
-
-function createParser(): (text: string) => unknown {
-  const decimal = defineScalarTag("tag:yaml.org,2002:int", {
-    implicit: true,
-    resolve: (text) => (isDecimal(text) ? Number(text) : NOT_RESOLVED),
-    identify: () => false,
-  });
-  const schema = CORE_SCHEMA.withTags(decimal);
-  return (text) => load(text, { schema });
 }
 
 function isDecimal(text: string): boolean {

@@ -35,23 +35,19 @@ function withPlainSpaces(text: string): string {
 
 /**
  * Finds the first line of a malformed text that belongs to another language, such as a Markdown fence or a `//`
- * comment. Returns its number and some advice, or null.
+ * comment, or else the first one whose tab causes errors. Returns its number and some advice, or null.
  */
-export function foreignLineIn(text: string): { readonly line: number; readonly message: string } | null {
+export function explainSyntaxErrors(text: string): { readonly line: number; readonly message: string } | null {
   for (const [i, line] of text.split("\n").entries()) {
     if (/^(```|~~~)/.test(line))
       return { line: i + 1, message: "this is a Markdown fence: keep only what is between the fences" };
     if (/^\s*\/[/*](\s|\*|$)/.test(line))
       return { line: i + 1, message: "JSON has no comments, and those of YAML begin with #" };
   }
-  return null;
-}
-
-/** Returns the number of the first line that is indented with a tab, if tabs cause errors in a malformed YAML text. */
-export function tabIndentIn(text: string): number | null {
   const index = text.split("\n").findIndex((line) => /^ *\t\s*[^\s#]/.test(line));
   if (index < 0) return null;
   // Tabs are allowed in JSON and within a block of text.
   const spaced = text.replace(/^[ \t]+/gm, (indent) => indent.replaceAll("\t", "  "));
-  return parseDocument(spaced).errors.length < parseDocument(text).errors.length ? index + 1 : null;
+  if (parseDocument(spaced).errors.length >= parseDocument(text).errors.length) return null;
+  return { line: index + 1, message: "this line is indented with a tab, but YAML allows only spaces" };
 }

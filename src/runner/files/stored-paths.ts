@@ -1,7 +1,8 @@
 /** The directory from which the relative paths in a scenario or failure file count. */
-import { basename, dirname, relative, resolve, sep } from "node:path";
+
+import { basename, dirname, resolve } from "node:path";
 import process from "node:process";
-import { canonicalPath } from "../../os/files.ts";
+import { canonicalPath, pathFrom } from "../../os/files.ts";
 import { foldersUpFrom } from "../../os/packages.ts";
 
 /** The folder from which the paths in a file usually count: the one that has its `scenarios` or `reports`. */
@@ -17,17 +18,15 @@ function folderOfWriting(file: string): string | undefined {
  * @param directory the field `directory` of a failure file
  */
 export function placesOfModule(module: string, file: string, directory?: unknown): readonly string[] {
-  const written = directoryOfWriting(file, directory) ?? process.cwd();
-  return [...new Set([written, process.cwd(), dirname(file)].map((folder) => resolve(folder, module)))];
-}
-
-function directoryOfWriting(file: string, directory: unknown): string | undefined {
-  return typeof directory === "string" ? resolve(canonicalPath(dirname(file)), directory) : folderOfWriting(file);
+  const written =
+    typeof directory === "string" ? resolve(canonicalPath(dirname(file)), directory) : folderOfWriting(file);
+  const folders = [written ?? process.cwd(), process.cwd(), dirname(file)];
+  return [...new Set(folders.map((folder) => resolve(folder, module)))];
 }
 
 /** Returns the field `directory` of a new failure file, or undefined if the file's path already tells it. */
 export function directoryFieldOf(file: string): string | undefined {
   const folder = canonicalPath(dirname(file));
   const isUsual = folderOfWriting(file) === process.cwd() && folder === resolve(dirname(file));
-  return isUsual ? undefined : relative(folder, process.cwd()).replaceAll(sep, "/");
+  return isUsual ? undefined : pathFrom(folder, process.cwd());
 }

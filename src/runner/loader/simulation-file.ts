@@ -1,11 +1,11 @@
 /** Loads a simulation that is a YAML file instead of a module. */
 
-import { dirname, join, resolve } from "node:path";
+import { dirname, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import { SIMULATION_FORMAT } from "../../engine/formats/first-versions.ts";
 import { readDocument, type SourceDocument } from "../files/document.ts";
-import { moduleOf, PROJECT_ROOT } from "../files/project.ts";
 import { UsageError } from "../files/usage-error.ts";
+import { importOwn } from "./built-in.ts";
 import { acceptProjectOf, preloadEntry } from "./hooks/typescript.mjs";
 
 /** The file that `init` writes for a Go project, and that `run` takes if it gets no argument. */
@@ -42,6 +42,6 @@ export async function defineSimulationOf(file: string, query: string): Promise<v
     return import(pathToFileURL(pathOf(path)).href + query);
   };
   await preloadEntry();
-  const { simulateFile } = await import(moduleOf(pathToFileURL(join(PROJECT_ROOT, SOURCE)).href) + query);
+  const { simulateFile } = await importOwn(SOURCE, query);
   await simulateFile({ document, pathOf, importModule } satisfies SimulationFile);
 }

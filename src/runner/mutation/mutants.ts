@@ -34,8 +34,7 @@ export function mutantsOf(sourceFile: SourceFile, source: string): readonly Plan
     const occurrence = seen.get(key) ?? 0;
     seen.set(key, occurrence + 1);
     if (ignoredLines.has(node.loc.start.line)) return [];
-    const { loc } = node as typeof node & { readonly loc: { readonly end: typeof node.loc.start } };
-    const [from, to] = [loc.start, loc.end].map(({ line, column }) => ({ line, column: column + 1 }));
+    const [from, to] = [node.loc.start, node.loc.end].map(({ line, column }) => ({ line, column: column + 1 }));
     const id = `${idPrefixOf(file.path)}-${hashSource(key + occurrence).slice(0, 8)}`;
     const counter = smallestAround(node, probes.regions)?.counter ?? null;
     const branches = smallestAround(node, probes.conditions)?.counters ?? [];

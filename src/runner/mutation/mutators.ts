@@ -7,8 +7,6 @@ import { childrenOf, FUNCTIONS, idOf, LOOPS, type SyntaxNode } from "../../instr
 
 /** A Babel syntax node, with the additional fields that mutators read. */
 interface Node extends SyntaxNode {
-  readonly arguments: readonly Node[];
-  readonly computed?: boolean;
   readonly elements: readonly unknown[];
   readonly operator: string;
   readonly properties: readonly Node[];
@@ -168,7 +166,7 @@ function operatorChanges({ start, end, left, right, operator }: Node, source: st
 
 function methodChanges({ start, end, callee }: Node, source: string): readonly Change[] {
   const { property } = callee;
-  if (property?.name === undefined || (callee as Node).computed === true) return [];
+  if (property?.name === undefined || callee.computed === true) return [];
   const before = source.slice(start, property.start);
   const opposite = OPPOSITE_METHODS.get(property.name);
   if (opposite !== undefined) return [["MethodExpression", before + opposite + source.slice(property.end, end)]];
@@ -198,7 +196,7 @@ function isObserver(node: SyntaxNode): boolean {
     case "IfStatement":
       return isObserver(node.consequent) && (node.alternate === null || isObserver(node.alternate));
     case "CallExpression": {
-      const { callee, arguments: values } = node as Node;
+      const { callee, arguments: values } = node;
       if (callee.property?.name === "push") return values.length > 0 && values.every(isObserver);
       return [callee, callee.object, callee.property].some((part) => OBSERVERS.has(part?.name ?? ""));
     }

@@ -1,6 +1,6 @@
 import { spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
-import { existsSync, mkdirSync, readFileSync, realpathSync, writeFileSync } from "node:fs";
+import { mkdirSync, readFileSync, realpathSync, writeFileSync } from "node:fs";
 import { isBuiltin } from "node:module";
 import { dirname, join, relative, resolve, sep } from "node:path";
 import process from "node:process";
@@ -10,7 +10,7 @@ import { loadedSandbox } from "../../engine/harness/suite/sandbox.ts";
 import { pluralize } from "../../engine/narration/numbers.ts";
 import { cacheDirectory, cachedFolder } from "../../os/cache-directory.ts";
 import { displayPath, filesBelow, isFile } from "../../os/files.ts";
-import { foldersUpFrom, packageNameOf, packageRootOf } from "../../os/packages.ts";
+import { findPackage, foldersUpFrom, packageNameOf, packageRootOf } from "../../os/packages.ts";
 import { PROJECT_ROOT } from "../files/project.ts";
 import { UsageError } from "../files/usage-error.ts";
 import { followImports } from "../loader/imports.ts";
@@ -128,10 +128,7 @@ export function unpackBundle(hash: string, bytes: Buffer): string {
 }
 
 /** The user's own files that some modules import, and the packages, each with the folder of its importer. */
-async function importsOf(entries: readonly string[]): Promise<{
-  readonly files: ReadonlySet<string>;
-  readonly imports: readonly (readonly [name: string, from: string])[];
-}> {
+async function importsOf(entries: readonly string[]) {
   const found = await followImports(entries, process.cwd()).catch(
     (error: { readonly errors?: readonly { readonly text: string }[] }) => {
       throw new UsageError(`The simulation cannot travel to workers: ${error.errors?.[0]?.text ?? String(error)}`);
@@ -158,8 +155,8 @@ class Packages {
    * @param from the folder of the importing file
    */
   add(name: string, from: string): void {
-    const link = installed(name, from);
-    if (link === null || name === "seatrial") return;
+    const link = findPackage(name, from);
+    if (link === undefined || name === "seatrial") return;
     const folder = realpathSync(link);
     if (folder !== link) this.links.set(link, folder);
     if (this.folders.has(folder)) return;
@@ -173,14 +170,6 @@ class Packages {
   files(): readonly string[] {
     return [...this.folders].flatMap((folder) => [...filesBelow(folder)]);
   }
-}
-
-/**
- * Returns the folder in which Node would find a package that is imported from `from`, or null if it is not installed.
- */
-function installed(name: string, from: string): string | null {
-  const folders = foldersUpFrom(from).map((folder) => join(folder, "node_modules", name));
-  return folders.find((folder) => existsSync(join(folder, "package.json"))) ?? null;
 }
 
 /** The files of a project that Git does not ignore. Without Git: all but hidden ones and packages. */

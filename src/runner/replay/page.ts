@@ -1,8 +1,8 @@
-import { dirname, join, relative, sep } from "node:path";
+import { dirname, join } from "node:path";
 import type { Failure } from "../../engine/harness/results/failure.ts";
 import type { ViolationRow } from "../../engine/harness/results/result.ts";
 import type { AnySuite } from "../../engine/harness/suite/suite.ts";
-import { displayPath } from "../../os/files.ts";
+import { displayPath, pathFrom } from "../../os/files.ts";
 import { type RunPageInput, renderRunPage } from "../pages/html.ts";
 import { type OutputFiles, pagePathOf } from "../scenarios/failure-files.ts";
 import { loadFailure } from "../scenarios/scenarios.ts";
@@ -36,7 +36,7 @@ export async function writeFailurePages(
     try {
       const { failure } = loadFailure([suite], scenarioFile);
       const { scenario } = failure;
-      const campaign = relative(dirname(file), join(reports, "campaign.html")).replaceAll(sep, "/");
+      const campaign = pathFrom(dirname(file), join(reports, "campaign.html"));
       const known = { ...recordedRunOf(failure), command: replay ?? failure.replay };
       const run = { ...known, title: scenarioFile, suite, scenario, modules, bug: null, campaign };
       const page = await renderReplayPage(pool, run, await pool.run("retell", { suite: suite.name, scenario }));

@@ -1,5 +1,6 @@
 /** Regression scenarios, which `replay --save` writes. */
-import { dirname, join, relative, resolve, sep } from "node:path";
+
+import { dirname, join, resolve } from "node:path";
 import { Document, isScalar, isSeq, visit } from "yaml";
 import { SCENARIO_VERSION } from "../../engine/formats/scenario.ts";
 import type { Verdict } from "../../engine/harness/run/run.ts";
@@ -7,7 +8,7 @@ import type { Scenario } from "../../engine/harness/suite/scenario.ts";
 import type { AnySuite } from "../../engine/harness/suite/suite.ts";
 import { printable, truncate } from "../../engine/narration/text.ts";
 import { wrapText } from "../../engine/reporters/format.ts";
-import { displayPath } from "../../os/files.ts";
+import { displayPath, pathFrom } from "../../os/files.ts";
 import { scenarioDigest, withoutDefaults } from "../scenarios/compact.ts";
 import { SCENARIO_FILE } from "../scenarios/corpus.ts";
 import { propertySlug } from "../scenarios/failure-files.ts";
@@ -58,7 +59,7 @@ export function renderRegression({ suite, scenario, verdict, finding, module, fo
   const document = new Document({
     suite: name,
     format: SCENARIO_VERSION,
-    module: module === undefined ? undefined : relative(rootForSaving(module), module).replaceAll(sep, "/"),
+    module: module === undefined ? undefined : pathFrom(rootForSaving(module), module),
     title: title ?? (property === undefined ? REPLAYED_TITLE : `Regression of ${property}`),
     seed,
     system,

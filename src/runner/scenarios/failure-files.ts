@@ -1,5 +1,5 @@
 import { existsSync, readdirSync, rmSync } from "node:fs";
-import { join, relative, sep } from "node:path";
+import { join } from "node:path";
 import process from "node:process";
 import { SCENARIO_VERSION } from "../../engine/formats/scenario.ts";
 import type { CampaignPlan, FoundViolation, NumberedRun } from "../../engine/harness/campaign/campaign.ts";
@@ -9,7 +9,7 @@ import type { Failure } from "../../engine/harness/results/failure.ts";
 import type { Violation } from "../../engine/harness/run/run.ts";
 import type { Scenario } from "../../engine/harness/suite/scenario.ts";
 import type { AnySuite } from "../../engine/harness/suite/suite.ts";
-import { describeFsError, displayPath } from "../../os/files.ts";
+import { describeFsError, displayPath, pathFrom } from "../../os/files.ts";
 import { shellQuote } from "../../os/shell.ts";
 import { NODE_VERSION, VERSION } from "../files/project.ts";
 import { directoryFieldOf } from "../files/stored-paths.ts";
@@ -144,7 +144,7 @@ export function suitesOptions(modules: readonly string[], real?: RealComponents)
  * elsewhere.
  */
 export function projectPath(path: string): string {
-  return relative(process.cwd(), path).replaceAll(sep, "/") || ".";
+  return pathFrom(process.cwd(), path) || ".";
 }
 
 /** Writes files. An error is printed and remembered but not thrown, so that a full disk does not end a campaign. */

@@ -35,12 +35,7 @@ export function loadManifests(suite: AnySuite, path: string, warn: (line: string
  * @param warn gets the warnings about the manifests
  * @throws UsageError when a manifest cannot be read, or is invalid
  */
-export function withManifests(
-  suite: AnySuite,
-  file: string,
-  scenario: unknown,
-  warn: (line: string) => void = () => {},
-): unknown {
+export function withManifests(suite: AnySuite, file: string, scenario: unknown, warn: (line: string) => void): unknown {
   const { manifests } = suite;
   if (manifests === undefined) return scenario;
   return manifests.inline(scenario, (names) => {

@@ -85,7 +85,7 @@ export function loadScenarioOrFailure(
  */
 export function realOptionsFor(files: readonly string[], given: RealOptions): RealOptions {
   const written = files.map((file) => {
-    const { module, modules, suite } = asObject(readScenarioDocument(file).value);
+    const { module, modules, suite } = Object(readScenarioDocument(file).value);
     // A failure file may list the real components of all suites of its campaign.
     const { real } = decodeVariant([module, modules].flat());
     return real.find((one) => module !== undefined || one.suite === suite) ?? null;
@@ -130,7 +130,7 @@ function scenarioIn(suites: readonly AnySuite[], stored: SourceDocument, warn: W
 function withStatedLimit(suite: AnySuite, scenario: Scenario, document: SourceDocument): Scenario {
   const settleMs = suite.inputs?.statedSettleMs;
   const isSaved = scenario.inputs !== undefined || isSavedRegression({ file: document.file, scenario });
-  if (settleMs === undefined || isSaved || "settleMs" in asObject(asObject(document.value)["phases"])) return scenario;
+  if (settleMs === undefined || isSaved || "settleMs" in Object(document.at(["phases"]))) return scenario;
   return { ...scenario, phases: { ...scenario.phases, settleMs } };
 }
 
@@ -151,7 +151,7 @@ export function suiteOf(suites: readonly AnySuite[], document: SourceDocument, u
   const value = document.at(under);
   if (!isObject(value))
     document.reject([{ path: under, message: "expected an object with the fields of a scenario or a failure" }]);
-  const { suite: name } = asObject(value);
+  const name = value["suite"];
   const named = suites.find((suite) => suite.name === name);
   if (named !== undefined) return named;
   const { errors } = findModules(document);
@@ -261,8 +261,4 @@ function unknownExpectation(suite: AnySuite, { expect }: Scenario): ValidationEr
   for (const list of ["reached", "notReached"] as const)
     for (const [i, id] of expect[list].entries()) error ??= wrong([list, i], id, sometimes);
   return error;
-}
-
-function asObject(value: unknown): Record<string, unknown> {
-  return typeof value === "object" && value !== null ? (value as Record<string, unknown>) : {};
 }

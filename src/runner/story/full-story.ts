@@ -55,27 +55,23 @@ export function hangingRows(text: string, width: number): string[] {
 /** The end of a story. Its path is never cut, so that an editor can open it. */
 export function conclusionLines({ conclusion }: ToldStory, width: number): string[] {
   if (conclusion === undefined) return [];
-  const text = printable(`${truncate(conclusion.text, 160)} ${conclusion.frame.file}:${conclusion.frame.line}`);
-  return ["", ...wrapText(text, width || Number.POSITIVE_INFINITY, "  ").split("\n")];
+  const text = `${truncate(conclusion.text, 160)} ${conclusion.frame.file}:${conclusion.frame.line}`;
+  return ["", ...wrap(text, width, "  ")];
 }
 
 /** Lists the functions of the decisions. With several decisions, it leaves out the related work of all but the first. */
 export function outlineLines({ outlines = [] }: ToldStory, width: number): string[] {
-  const wrap = (text: string, indent: string) =>
-    wrapText(printable(text), width || Number.POSITIVE_INFINITY, indent).split("\n");
   const lines = outlines.flatMap(({ heading, facts }, i) => [
-    ...wrap(heading, "  "),
-    ...(i === 0 ? facts : facts.slice(0, 1)).flatMap((fact) => wrap(fact, "    ")),
+    ...wrap(heading, width, "  "),
+    ...(i === 0 ? facts : facts.slice(0, 1)).flatMap((fact) => wrap(fact, width, "    ")),
   ]);
   return lines.length === 0 ? [] : ["", ...lines];
 }
 
 function subjectLines({ subjects = [] }: ToldStory, width: number): string[] {
   const linesOf = ({ name, fields }: Subject) => {
-    const text = printable(fields === "" ? name : `${name}: ${fields}`);
-    return wrapText(text, width || Number.POSITIVE_INFINITY, "      ")
-      .slice(2)
-      .split("\n");
+    const [first, ...rest] = wrap(fields === "" ? name : `${name}: ${fields}`, width, "      ");
+    return [first!.slice(2), ...rest];
   };
   const groups = Map.groupBy(subjects, ({ heading = "Objects in the scenario" }) => heading);
   return [...groups].flatMap(([heading, group]) => [`  ${heading}:`, ...group.flatMap(linesOf), ""]);
@@ -122,13 +118,15 @@ function eventLines(replay: ToldStory, width: number): string[] {
 }
 
 function componentLines(title: string, components: readonly ComponentText[], width: number): string[] {
-  const wrap = (text: string, indent: string) =>
-    wrapText(printable(text), width || Number.POSITIVE_INFINITY, indent).split("\n");
   const lines = components.flatMap(({ heading, facts, calls = [] }) => [
-    ...wrap(heading, "    "),
-    ...facts.flatMap((fact) => wrap(fact, "      ")),
+    ...wrap(heading, width, "    "),
+    ...facts.flatMap((fact) => wrap(fact, width, "      ")),
     ...(calls.length === 0 ? [] : ["      Functions that ran in that step, with their results:"]),
-    ...calls.flatMap((text) => wrap(text, "        ")),
+    ...calls.flatMap((text) => wrap(text, width, "        ")),
   ]);
   return lines.length === 0 ? [] : ["", `  ${title}`, ...lines];
+}
+
+function wrap(text: string, width: number, indent: string): string[] {
+  return wrapText(printable(text), width || Number.POSITIVE_INFINITY, indent).split("\n");
 }

@@ -1,8 +1,10 @@
 /** Reads the frames of models, properties and users' code from stacks. */
-import { isAbsolute, relative, sep } from "node:path";
+
+import { isAbsolute } from "node:path";
 import process from "node:process";
 import { fileURLToPath } from "node:url";
 import type { Frame } from "../../engine/narration/frames.ts";
+import { pathFrom } from "../../os/files.ts";
 import { PROJECT_ROOT } from "../files/project.ts";
 import { nameInSource, type ScriptPlace, sourceInChunk, withSourcePlaces } from "../loader/chunk-places.ts";
 
@@ -34,14 +36,14 @@ export function framesOf(stack: Error | undefined): readonly Frame[] {
   for (const [, callee = "", url, line] of text.matchAll(/^\s+at (?:(.*?) \()?(.+):(\d+):\d+\)?$/gm)) {
     const path = pathOf(url!);
     if (!isAbsolute(path)) continue;
-    const inRoot = slashed(relative(PROJECT_ROOT, path));
+    const inRoot = pathFrom(PROJECT_ROOT, path);
     if (PLUMBING.test(inRoot)) {
       if (frames.length > 0) break;
       continue;
     }
     if (TURN.test(inRoot)) continue;
     const isOurs = OURS.test(inRoot);
-    const file = isOurs ? inRoot : slashed(relative(process.cwd(), path));
+    const file = isOurs ? inRoot : pathFrom(process.cwd(), path);
     const name = callee.replace(/ \[as .*/, "").replace(/^.*\.|<anonymous>$/g, "");
     if (isOurs || !file.includes("node_modules/")) frames.push({ name, file, line: Number(line) });
   }
@@ -58,22 +60,18 @@ export function functionAt(url: string, place: ScriptPlace, name: string): Omit<
   const inChunk = sourceInChunk(url, place);
   const path = inChunk ?? pathOf(url);
   if (!mayHaveRules(path)) return null;
-  const inRoot = slashed(relative(PROJECT_ROOT, path));
+  const inRoot = pathFrom(PROJECT_ROOT, path);
   if (OURS.test(inRoot))
     return { name: inChunk ? nameInSource(name, path) : name, file: inRoot.replace(/^dist\/(.*)\.js$/, "$1.ts") };
-  const file = slashed(relative(process.cwd(), path));
+  const file = pathFrom(process.cwd(), path);
   return file.includes("node_modules/") ? null : { name, file };
 }
 
 function mayHaveRules(path: string): boolean {
-  const inRoot = slashed(relative(PROJECT_ROOT, path));
+  const inRoot = pathFrom(PROJECT_ROOT, path);
   return !PLUMBING.test(inRoot) && !TURN.test(inRoot) && !/^(dist\/)?(properties|libraries)\//.test(inRoot);
 }
 
 function pathOf(url: string): string {
   return url.startsWith("file:") ? fileURLToPath(url) : url.replace(/\?.*/, "");
-}
-
-function slashed(path: string): string {
-  return path.replaceAll(sep, "/");
 }

@@ -1,8 +1,9 @@
 /** Finds a changed package among those that a simulation loads. */
+
 import { readFileSync, realpathSync } from "node:fs";
 import { basename, dirname, join, sep } from "node:path";
 import { isFile, readFileText } from "../../../os/files.ts";
-import { foldersUpFrom, packageNameOf, packageRootOf } from "../../../os/packages.ts";
+import { findPackage, foldersUpFrom, packageNameOf, packageRootOf } from "../../../os/packages.ts";
 import type { ProjectCode } from "../../loader/imports.ts";
 import { type Change, isInstalled, SCRIPT } from "./changes.ts";
 
@@ -101,8 +102,7 @@ function dependenciesOf({ dependencies, devDependencies, optionalDependencies }:
 
 /** Returns the folder of an installed package, if there is one. The base has its own versions of linked workspaces. */
 function locate(name: string, from: string): readonly string[] {
-  const candidates = foldersUpFrom(from).map((folder) => join(folder, "node_modules", name));
-  const found = candidates.find((folder) => isFile(join(folder, "package.json")));
+  const found = findPackage(name, from);
   return found === undefined || name === "seatrial" ? [] : [realpathSync(found)].filter(isInstalled);
 }
 

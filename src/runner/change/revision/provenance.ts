@@ -1,10 +1,11 @@
 /** Decides whether the running seatrial is still the one that the user has obtained. */
+
 import { existsSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { performance } from "node:perf_hooks";
 import { isInCi } from "../../../os/ci.ts";
 import { filesBelow } from "../../../os/files.ts";
-import { changedSince, clonedCommitOf, headOf } from "../../files/git.ts";
+import { changedSince, clonedCommitOf, headOf, isCheckedOut } from "../../files/git.ts";
 import { IS_COMPILED, isOwnCode, PROJECT_ROOT } from "../../files/project.ts";
 import { hashCompiled } from "../../loader/code-identity.ts";
 
@@ -18,7 +19,7 @@ const UNCHANGED_HASH = "dist/unchanged.hash";
  */
 export function recordProvenance(): void {
   const root = PROJECT_ROOT;
-  if (isRepository(root) && !hasCodeOf(root, clonedCommitOf(root) ?? headOf(root))) return;
+  if (isCheckedOut(root) && !hasCodeOf(root, clonedCommitOf(root) ?? headOf(root))) return;
   writeFileSync(join(root, UNCHANGED_HASH), hashCompiled());
 }
 
@@ -42,12 +43,7 @@ function isAsBuilt(): boolean {
  * change may be pushed. And a job of CI clones the very commit that it is to test.
  */
 function isAsCloned(): boolean {
-  return !isInCi() && isRepository(PROJECT_ROOT) && hasCodeOf(PROJECT_ROOT, clonedCommitOf(PROJECT_ROOT));
-}
-
-/** In a folder that is not the top of a working tree, Git would answer for the user's own repository around it. */
-function isRepository(folder: string): boolean {
-  return existsSync(join(folder, ".git"));
+  return !isInCi() && isCheckedOut(PROJECT_ROOT) && hasCodeOf(PROJECT_ROOT, clonedCommitOf(PROJECT_ROOT));
 }
 
 function hasCodeOf(top: string, commit: string | null): boolean {

@@ -1,5 +1,13 @@
 /** Divides a source into its functions and values, and those into statements, so that two versions can be compared. */
-import { childrenOf, FUNCTIONS, idOf, parseSource, type SyntaxNode } from "../../../instrumentation/syntax.ts";
+import {
+  childrenOf,
+  FUNCTIONS,
+  idOf,
+  lastNameOf,
+  lineOf,
+  parseSource,
+  type SyntaxNode,
+} from "../../../instrumentation/syntax.ts";
 import { ignoredLinesOf } from "../../coverage/instrument.ts";
 import { argumentsOf, isLogicalAssignment, type Span } from "../../coverage/probes.ts";
 
@@ -199,10 +207,7 @@ function asOneUnit(outline: string, statements: Statement[], names: readonly str
 
 /** Returns the name that a node declares, or that it gives to its value. */
 function nameOf(node: SyntaxNode): string | null {
-  const target = node.type === "AssignmentExpression" ? node.left : (idOf(node) ?? node.key);
-  const named = target?.property ?? target;
-  if (named?.type === "PrivateName") return `#${named.id!.name}`;
-  return named?.type === "StringLiteral" ? String(named.value) : (named?.name ?? null);
+  return lastNameOf(node.type === "AssignmentExpression" ? node.left : (idOf(node) ?? node.key)) ?? null;
 }
 
 /** Names code without a name of its own by its call, as in `always("one leader")`. */
@@ -216,10 +221,6 @@ function labelOf(node: SyntaxNode): string {
 function titleOf(node: SyntaxNode): string | null {
   const first = node.type === "CallExpression" ? node.arguments[0] : undefined;
   return first?.type === "StringLiteral" ? JSON.stringify(first.value) : null;
-}
-
-function lineOf(node: SyntaxNode): number {
-  return node.loc.start.line;
 }
 
 function withoutTypes(node: SyntaxNode): SyntaxNode {
