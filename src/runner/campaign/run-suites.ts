@@ -1,4 +1,5 @@
 import { performance } from "node:perf_hooks";
+import { countOf } from "../../engine/checkers/obligations.ts";
 import type { CampaignPlan } from "../../engine/harness/campaign/campaign.ts";
 import type { CampaignResult } from "../../engine/harness/results/result.ts";
 import type { AnySuite } from "../../engine/harness/suite/suite.ts";
@@ -6,10 +7,11 @@ import { totalsOf } from "../../engine/harness/verdict/shards.ts";
 import { decideVerdict } from "../../engine/harness/verdict/verdict.ts";
 import { RESULT_HEADER } from "../files/result-header.ts";
 import { refuseIgnoredEdits } from "../loader/edited-sources.ts";
+import { propertiesToProbe, withCounts } from "../probes/plan.ts";
 import type { CorpusEntry } from "../scenarios/corpus.ts";
 import { projectPath } from "../scenarios/failure-files.ts";
 import type { SuiteHome } from "../scenarios/failure-owner.ts";
-import { unlessAborted } from "../tasks/abort.ts";
+import { timeLimit, unlessAborted } from "../tasks/abort.ts";
 import { secondsSince } from "../workers/progress.ts";
 import { localBackend } from "./batches.ts";
 import { runSideBySide } from "./side-by-side.ts";

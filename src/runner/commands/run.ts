@@ -9,6 +9,8 @@ import type { AnySuite } from "../../engine/harness/suite/suite.ts";
 import { NAMED_SCENARIOS, otherComponents, THE_CORPUS } from "../../engine/harness/verdict/extent.ts";
 import { pluralize } from "../../engine/narration/numbers.ts";
 import { printable } from "../../engine/narration/text.ts";
+import { componentRuns } from "../../engine/searches/component-runs.ts";
+import { searchesOf } from "../../engine/searches/strategies.ts";
 import { isFile } from "../../os/files.ts";
 import { findingsForWorkers, loadFindings } from "../bugs/known-findings.ts";
 import { localBackend } from "../campaign/batches.ts";
