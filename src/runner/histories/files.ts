@@ -68,20 +68,9 @@ export function checkHistoryFile(file: string, model: ModelName, options: Histor
     if (bytes.length > heap.bytesMax) throw new LimitError(tooLarge(heap));
     const text = textOf(bytes);
     if (typeof text !== "string") return invalid([text]);
-    const checked = checkHistory(
-      text,
-      model,
-      {
-        initial,
-        strictCas,
-        allowUnchecked,
-        ties: "sequential",
-        onProgress,
-        eventLengthMax: inputBytesMax(HEAP_PER_EVENT_BYTE),
-      },
-      bounds,
-      isolation,
-    );
+    const eventLengthMax = inputBytesMax(HEAP_PER_EVENT_BYTE);
+    const reading = { initial, strictCas, allowUnchecked, ties: "sequential", onProgress, eventLengthMax } as const;
+    const checked = checkHistory(text, model, reading, bounds, isolation);
     if ("kind" in checked) return invalid(checked.flaws);
     return { file, ...checked, milliseconds: milliseconds(), flaws: [], flawsFound: 0 };
   } catch (error) {

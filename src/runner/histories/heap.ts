@@ -9,19 +9,15 @@ const FULL_SHARE = 0.9;
 /** Tracks how much heap memory has been allocated since the monitor was created. */
 export class HeapMonitor {
   readonly #before = getHeapStatistics().used_heap_size;
-  readonly #bytesMax: number;
+  /** The total number of bytes that new objects may use. */
+  readonly bytesMax: number;
   #collect: (() => void) | null = globalThis.gc ?? null;
 
   /**
    * @param bytesMax the number of bytes that new objects may use. It is reduced if Node.js's heap is too small for that
    */
   constructor(bytesMax: number) {
-    this.#bytesMax = Math.min(bytesMax, getHeapStatistics().heap_size_limit * HEAP_SHARE_MAX - this.#before);
-  }
-
-  /** The total number of bytes that new objects may use. */
-  get bytesMax(): number {
-    return this.#bytesMax;
+    this.bytesMax = Math.min(bytesMax, getHeapStatistics().heap_size_limit * HEAP_SHARE_MAX - this.#before);
   }
 
   /**
@@ -30,16 +26,16 @@ export class HeapMonitor {
    */
   taken(): number {
     const bytes = this.#usedBytes();
-    if (bytes < this.#bytesMax / 4) return bytes;
+    if (bytes < this.bytesMax / 4) return bytes;
     this.#collectGarbage();
     return this.#usedBytes();
   }
 
   /** Returns whether the memory limit is reached, even after garbage collection. */
   isFull(): boolean {
-    if (this.#usedBytes() < this.#bytesMax) return false;
+    if (this.#usedBytes() < this.bytesMax) return false;
     this.#collectGarbage();
-    return this.#usedBytes() > this.#bytesMax * FULL_SHARE;
+    return this.#usedBytes() > this.bytesMax * FULL_SHARE;
   }
 
   #usedBytes(): number {

@@ -11,7 +11,6 @@ import {
 import { realOf } from "../../engine/harness/edits/variant.ts";
 import { type FileCoverage, mergeCodeCoverage } from "../../engine/harness/results/code-coverage.ts";
 import type { AnySuite } from "../../engine/harness/suite/suite.ts";
-import type { FileHits } from "../../instrumentation/counters.ts";
 import { type CampaignBackend, type CampaignOptions, type CampaignOutcome, runCampaign } from "../campaign/batches.ts";
 import { coverageOfSuite } from "../campaign/coverage.ts";
 import { toCoverage } from "../coverage/hits.ts";
@@ -23,7 +22,6 @@ import type { FinishedViolation } from "../scenarios/failure-files.ts";
 import { outsidePromiseJobs } from "../scenarios/outside-promises.ts";
 import { unlessAborted } from "../tasks/abort.ts";
 import { type Fingerprint, hashOf, obligationsOf, takeFingerprint } from "../tasks/fingerprint.ts";
-import { programProcessesOf } from "../tasks/recorded.ts";
 import type { FinishTask } from "../tasks/tasks.ts";
 import { type BatchRunner, LocalBatchRunner } from "../workers/batch-runner.ts";
 import type { WorkerPool } from "../workers/pool.ts";
@@ -103,7 +101,8 @@ export class Coordinator implements CampaignBackend {
   }
 
   async #campaign(plan: CampaignPlan, options: CampaignOptions, giveUp: GiveUp): Promise<CampaignOutcome> {
-    const { own, say } = this.#options;
+    const { own, say, suites, modules, parcel: bundle } = this.#options;
+    const suite = suites.find(({ name }) => name === plan.suite)!;
     const { bail, completesRuns, selfCheck, runSecondsMax, untilMs } = options;
     const started = performance.now();
     const coverage = options.coverage === true ? this.#coverageSpec() : undefined;
@@ -116,16 +115,11 @@ export class Coordinator implements CampaignBackend {
       ...(untilMs !== undefined && plan.verification !== undefined && { untilMs }),
       ...(coverage && { coverage: true }),
     };
-    const engines = this.#options.suites?.find(({ name }) => name === plan.suite)?.engines;
+    const { engines } = suite;
     const fingerprint = await this.#fingerprintOf(plan, options);
     // The fingerprint is a part of the campaign's name, so a resumed campaign reuses no batch of another system.
     const system = { own, ...(engines && { engines }), ...(fingerprint && { fingerprint }) };
-    const draft = {
-      plan: packPlan(plan, this.#options.parcel?.base ?? ""),
-      making,
-      ...system,
-      ...(coverage && { coverage }),
-    };
+    const draft = { plan: packPlan(plan, bundle?.base ?? ""), making, ...system, ...(coverage && { coverage }) };
     if (options.signal.aborted) return { tally: new BatchCollector(), stoppedBy: "interrupt" };
     const campaign = this.#connection.signer.nameOf({ ...draft, needs: this.#needs });
     const spec = await this.#publish(campaign, draft, options, giveUp);
@@ -148,7 +142,10 @@ export class Coordinator implements CampaignBackend {
     const outcome = await runCampaign(runner, plan, { ...options, secondsMax, onBatch }).finally(() =>
       runner.dismiss(),
     );
-    if (restoreLayouts) await this.#keepCoverage(plan.suite, restoreLayouts(runner.takeHits()));
+    if (restoreLayouts) {
+      const files = await coverageOfSuite(toCoverage(restoreLayouts(runner.takeHits())), suite, modules);
+      this.#coverage.set(suite.name, mergeCodeCoverage([this.takeCoverage(suite.name), files]));
+    }
     const { sums } = outcome.tally;
     sums.obligations = joinCounts([sums.obligations, obligationsOf(fingerprint)]);
     return outcome;
@@ -198,13 +195,6 @@ export class Coordinator implements CampaignBackend {
   #coverageSpec(): CoverageSpec {
     const settings = this.#options.pool.coverage ?? readCoverageSettings();
     return { settings, seatrial: PROJECT_ROOT, bundle: this.#options.parcel?.base ?? null };
-  }
-
-  async #keepCoverage(name: string, hits: readonly FileHits[]): Promise<void> {
-    const suite = this.#options.suites?.find((one) => one.name === name);
-    const hit = toCoverage(hits);
-    const files = suite === undefined ? hit : await coverageOfSuite(hit, suite, this.#options.modules ?? []);
-    this.#coverage.set(name, mergeCodeCoverage([this.takeCoverage(name), files]));
   }
 
   /**
@@ -305,8 +295,8 @@ interface CoordinatorOptions {
   readonly parcel: Bundle | null;
   readonly say: (line: string) => void;
   /** The suites and the user's modules, which determine the files that count for coverage. */
-  readonly suites?: readonly AnySuite[];
-  readonly modules?: readonly string[];
+  readonly suites: readonly AnySuite[];
+  readonly modules: readonly string[];
 }
 
 /** A callback that abandons a campaign, for the reason `why`, by aborting its signal. */
@@ -356,7 +346,7 @@ export async function openCoordinator(
 /** Builds the system of the first run, because some suites bundle their programs only then. */
 async function bundlePrograms(suite: AnySuite, plan: CampaignPlan): Promise<void> {
   try {
-    programProcessesOf(suite, await outsidePromiseJobs(suite, () => scenarioOf(suite, plan, 0)));
+    suite.system(await outsidePromiseJobs(suite, () => scenarioOf(suite, plan, 0)));
   } catch (error) {
     if (error instanceof UsageError) throw error;
     // The campaign reports the error, with a way to replay it.

@@ -3,6 +3,7 @@ import { performance } from "node:perf_hooks";
 import type { Queue, QueueEvents } from "bullmq";
 import type { BatchResult } from "../../engine/harness/campaign/campaign.ts";
 import { pluralize } from "../../engine/narration/numbers.ts";
+import { sumBy } from "../../engine/simulator/collections.ts";
 import type { FileHits } from "../../instrumentation/counters.ts";
 import { HitLedger } from "../coverage/hits.ts";
 import { unlessAborted } from "../tasks/abort.ts";
@@ -43,11 +44,11 @@ export interface RemoteRunnerOptions {
   readonly keep: () => Promise<void>;
   readonly say: (line: string) => void;
   /** The time limit in seconds, after which the campaign stops waiting if there are no workers. */
-  readonly secondsMax?: number;
+  readonly secondsMax: number;
   /** Whether the campaign stops at its first violation. */
-  readonly bail?: boolean;
+  readonly bail: boolean;
   /** Called once, with the reason, when further waiting is pointless. No more runs follow. */
-  readonly onGiveUp?: (why: string) => void;
+  readonly onGiveUp: (why: string) => void;
 }
 
 /** Executes the batches of one campaign by putting them into the queue, from which workers on any machine take them. */
@@ -110,7 +111,7 @@ export class RemoteBatchRunner implements BatchRunner {
 
   /** The total number of threads of the connected workers. */
   get threads(): number {
-    return [...this.#workers.values()].reduce((sum, { threads }) => sum + threads, 0);
+    return sumBy([...this.#workers.values()], ({ threads }) => threads);
   }
 
   /**
@@ -123,7 +124,7 @@ export class RemoteBatchRunner implements BatchRunner {
 
   async make(runs: readonly number[], giveUp: AbortSignal): Promise<BatchResult | null> {
     const batch = { firstRun: runs[0]!, isViolated: false };
-    const addHits = this.#ledger.begin(this.#options.bail === true ? batch : null);
+    const addHits = this.#ledger.begin(this.#options.bail ? batch : null);
     // Stop waiting on an abort, because Redis commands wait indefinitely while Redis is disconnected.
     const finished = await unlessAborted(unlessAborted(this.#make(runs, giveUp), giveUp), this.#givenUp.signal);
     if (finished === null) {
@@ -193,8 +194,7 @@ export class RemoteBatchRunner implements BatchRunner {
 
   /** Gives up if the time limit has passed and no worker is left to finish the pending batches. */
   #checkTime(): void {
-    const { secondsMax = Number.POSITIVE_INFINITY } = this.#options;
-    const isOver = secondsSince(this.#started) > secondsMax;
+    const isOver = secondsSince(this.#started) > this.#options.secondsMax;
     if (!isOver || this.#workers.size > 0 || this.#calls <= CALLS_MISSED_MAX) return;
     const { redis, shown } = this.#connection;
     const [refusal] = this.#refusals.values();
@@ -206,7 +206,7 @@ export class RemoteBatchRunner implements BatchRunner {
 
   #giveUp(why: string): void {
     if (this.#givenUp.signal.aborted) return;
-    this.#options.onGiveUp?.(why);
+    this.#options.onGiveUp(why);
     this.#givenUp.abort();
   }
 

@@ -1,7 +1,9 @@
 /** Describes components at a violation: their last rules, and what they wait for if a liveness property is pending. */
+
 import type { MachineTypes, Micros, ProcessId } from "../../../models/kernel/index.ts";
 import { isProgramConfig, type ProgramState } from "../../engine/harness/suite/sandbox.ts";
 import type { CausalityTracker } from "../../engine/narration/causes.ts";
+import { framesText } from "../../engine/narration/frames.ts";
 import type { Waiter } from "../../engine/narration/narrator.ts";
 import { formatMicros, joinNames } from "../../engine/narration/text.ts";
 import type { ProcessView } from "../../engine/simulator/system.ts";
@@ -37,7 +39,7 @@ export class ComponentNarrator {
 
   /** Lists the last rules of a process, or of one of its parts for one object, up to a time. Returns nothing if there are none. */
   ofRules(process: ProcessId, span: StepPart["span"], untilUs: Micros): readonly ComponentText[] {
-    const facts = this.#rulesOf(this.#work.on(process, span.subject).get(span.worker), untilUs);
+    const facts = this.#rulesOf(this.#work.on(process, span), untilUs);
     return facts.length === 0 ? [] : [{ heading: `${nameOf(process, span)}:`, facts }];
   }
 
@@ -48,7 +50,7 @@ export class ComponentNarrator {
 
   /** Describes a component that a suite has named. */
   ofWaiter({ process, worker, subject, object, waitsFor }: Waiter): ComponentText {
-    const work = this.#work.on(process, subject).get(worker);
+    const work = this.#work.on(process, { subject, worker });
     const last = work === undefined ? "it has never worked on it" : `it last worked on it ${this.#ago(work.last.atUs)}`;
     const heading = `${workerText(process, worker)} should act on ${object}; ${last}.`;
     const brief = `${worker || process} should act on ${object}; it ${waitsFor}`;
@@ -63,9 +65,9 @@ export class ComponentNarrator {
     const isProgram = isProgramConfig(process.config);
     // A program that has exited counts as up until it is restarted.
     const exitCode = isProgram ? (process.state as ProgramState).exitCode : null;
-    const work = this.#work.on(id, "").get("");
+    const work = this.#work.on(id);
     const set = [...timers].map(([name, origin]) => {
-      const place = this.#places.ofEffect(origin);
+      const place = framesText(this.#places.stackOf(origin).slice(0, 1));
       return `${name} (set ${this.#ago(origin.atUs)}${place === "" ? "" : ` in ${place}`})`;
     });
     const waits =

@@ -31,7 +31,7 @@ export function concludeStep(
     const change = typeof value === "number" ? `sets ${field} to ${value}, which` : `sets ${field} to the value that`;
     return { text: `The decisive step ${change} ${frame.name} returns at`, frame };
   }
-  const rules = [...(work.on(step.process.id, span.subject).get(span.worker)?.rules.values() ?? [])];
+  const rules = [...(work.on(step.process.id, span)?.rules.values() ?? [])];
   const rule = rules.findLast((one) => one.step.number <= step.number);
   const ruleFrame = rule && places.frameOf(rule);
   if (ruleFrame && rule.step === step)
@@ -48,7 +48,7 @@ export function concludeStep(
 
 /** For a liveness property of a model: the last rule of the component that should act. */
 export function concludeWaiting(waiter: Waiter, work: WorkLog, places: Places): Conclusion | undefined {
-  const rule = [...(work.on(waiter.process, waiter.subject).get(waiter.worker)?.rules.values() ?? [])].at(-1);
+  const rule = [...(work.on(waiter.process, waiter)?.rules.values() ?? [])].at(-1);
   const frame = rule && places.frameOf(rule);
   return frame && { text: `${waiter.worker || waiter.process} last applied a rule to ${waiter.object} at`, frame };
 }

@@ -83,7 +83,7 @@ function waitersOf({ explanation }: Violation, { narrator, causes, work }: Obser
     explanation,
     processes: causes.processes,
     nowOf: (id: string) => {
-      const given = work.on(id, "").get("")?.last.given;
+      const given = work.on(id)?.last.given;
       return given ? ("input" in given ? given.input : given.reading).now : 0;
     },
     subjectsOf: (id: string, worker: string) => work.subjectsOf(id, worker),

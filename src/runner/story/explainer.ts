@@ -21,7 +21,7 @@ import { mayInspect } from "./inspector.ts";
 import { type Outline, Outliner } from "./outline.ts";
 import { Places } from "./places.ts";
 import { captureStack, framesOf } from "./stacks.ts";
-import { type Story, type StoryLine, type StorySubject, type TracedLine, withoutSteps } from "./story.ts";
+import type { Story, StoryLine, StorySubject, TracedLine } from "./story.ts";
 import { type StepPart, WorkLog } from "./work-log.ts";
 
 /** The story of a violation, with the source code behind it. */
@@ -142,17 +142,11 @@ export class Explainer {
       decided ??
       (reads === undefined ? this.#concludeModel(violation, property, part, waiters[0]) : undefined) ??
       concludeLines(story, isProgram, isPending);
+    // The other rules of a decisive step say less about a line that describes the whole step.
+    const isOfWholeStep = ({ origin }: TracedLine) => part && origin?.step === part.step && origin.effect === null;
+    const source = reads === undefined ? conclusion?.frame : undefined;
     return {
-      // The other rules of a decisive step say less about a line that describes the whole step.
-      story: story.map((line, i) =>
-        reads === undefined &&
-        conclusion &&
-        part &&
-        lines[i]!.origin?.step === part.step &&
-        lines[i]!.origin.effect === null
-          ? { ...line, source: conclusion.frame }
-          : line,
-      ),
+      story: story.map((line, i) => (source && isOfWholeStep(lines[i]!) ? { ...line, source } : line)),
       finalState,
       ...(stall > 0 && story.some(({ isDecisive }) => isDecisive) && { isStall: true }),
       ...(conclusion && { conclusion }),
@@ -256,7 +250,7 @@ export class Explainer {
     const narrator = new ComponentNarrator(this.#work, this.#places, atUs);
     if (waiters.length > 0)
       return waiters.map((waiter, i) => {
-        const step = this.#work.on(waiter.process, waiter.subject).get(waiter.worker)?.last;
+        const step = this.#work.on(waiter.process, waiter)?.last;
         const calls = step === undefined || i >= CALLERS_MAX ? [] : this.#callsOf({ step, span: waiter });
         return { ...narrator.ofWaiter(waiter), calls };
       });
@@ -353,6 +347,8 @@ function joinBroadcasts(lines: readonly TracedLine[]): readonly TracedLine[] {
   return joined;
 }
 
-function withPlace(line: TracedLine, place: string, source: Frame | undefined): StoryLine {
-  return { ...(source && { source }), ...withoutSteps(line), ...(place !== "" && { place }) };
+/** Returns a line as plain data, with its place in the code. */
+function withPlace(traced: TracedLine, place: string, source: Frame | undefined): StoryLine {
+  const { step: _step, origin: _origin, affected: _affected, access: _access, ...line } = traced;
+  return { ...(source && { source }), ...line, ...(place !== "" && { place }) };
 }

@@ -27,8 +27,7 @@ export class Places {
     const code = this.#codeOf(step);
     if (changed !== undefined) return this.#shortText(code?.ofChanges().flatMap(withCaller) ?? []);
     const { effect = null } = origin ?? {};
-    const ofEffect =
-      effect === null ? "" : this.#shortText(withCaller(this.#codeOf(origin!.step)?.ofEffect(effect) ?? []));
+    const ofEffect = effect === null ? "" : this.#shortText(withCaller(this.stackOf(origin!)));
     if (origin?.step === step && effect !== null) return ofEffect;
     const isIgnored = isOnlyLine && step.effects.length === 0 && code !== null && "input" in step.given!;
     const ignored = isIgnored ? `ignored in ${this.#shortText(withCaller(code.ofLastRead())) || "its step"}` : "";
@@ -54,7 +53,7 @@ export class Places {
 
   /** The innermost line that added an effect, outside the machinery that all components share if there is one. */
   frameOf({ step, effect }: Pick<Origin, "step" | "effect">): Frame | undefined {
-    const frames = this.#codeOf(step)?.ofEffect(effect!) ?? [];
+    const frames = this.stackOf({ step, effect });
     return step.effects[effect!]?.kind === "note" ? frames[0] : (frames.find(isOwnCode) ?? frames[0]);
   }
 
@@ -66,8 +65,7 @@ export class Places {
   inModel(line: TracedLine, isDecisive: boolean): string {
     const { notes, isOfEffect, span } = this.#behind(line, isDecisive);
     if (!isOfEffect) return this.#rulesText(notes) || (span?.worker ? `${span.worker}, for ${span.subject}` : "");
-    const { step, effect } = line.origin!;
-    return framesText(withCaller((this.#codeOf(step)?.ofEffect(effect!) ?? []).filter(isOwnCode)));
+    return framesText(withCaller(this.stackOf(line.origin!).filter(isOwnCode)));
   }
 
   /** Returns the rules behind a line of a model, and whether the line that added its effect says more than they do. */
@@ -97,7 +95,7 @@ export class Places {
   /** A rule with its place: `vote/granted in grantVote (models/raft/vote.ts:85)`. */
   ofRule({ step, effect }: Origin, callersMax = 0): string {
     const { name } = step.effects[effect!] as { readonly name: string };
-    const [frame, ...callers] = this.#codeOf(step)?.ofEffect(effect!) ?? [];
+    const [frame, ...callers] = this.stackOf({ step, effect });
     if (frame === undefined) return name;
     const names = [...new Set(callers.flatMap((caller) => caller.name || []))].slice(0, callersMax);
     const called = names.length === 0 ? "" : `, called by ${names.join(", by ")}`;
@@ -106,13 +104,8 @@ export class Places {
   }
 
   /** The stack that added an effect, with the innermost frame first. */
-  stackOf({ step, effect }: Origin): readonly Frame[] {
+  stackOf({ step, effect }: Pick<Origin, "step" | "effect">): readonly Frame[] {
     return this.#codeOf(step)?.ofEffect(effect!) ?? [];
-  }
-
-  /** The line that added an effect. */
-  ofEffect({ step, effect }: Origin): string {
-    return framesText(this.#codeOf(step)?.ofEffect(effect!).slice(0, 1) ?? []);
   }
 
   /** Formats frames with the names of their files alone, unless two files have the same name. */

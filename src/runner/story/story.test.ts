@@ -28,7 +28,7 @@ class Run {
 
   of(explanation: string, event: number): readonly string[] {
     const incident: StorySubject = { explanation, evidence: {}, event, atUs: event * 1e6 };
-    return this.story.of(incident).map(({ what }) => what);
+    return this.story.traced(incident).map(({ what }) => what);
   }
 }
 
@@ -102,7 +102,7 @@ describe("a story", () => {
       .happens(1, "c1", EVENT_WORDS, asked)
       .happens(2, "c1", EVENT_WORDS, { ...asked, what: "get k: 1" })
       .happens(3, "c1", EVENT_WORDS, { ...asked, what: "get k: 1" });
-    expect(run.story.of({ explanation: "k/1", evidence: {}, event: 9, atUs: 9e6 })).toMatchObject([
+    expect(run.story.traced({ explanation: "k/1", evidence: {}, event: 9, atUs: 9e6 })).toMatchObject([
       { what: "get k: 1", event: 3 },
     ]);
   });
@@ -153,7 +153,7 @@ describe("a story has what the explanation cites", () => {
       facts: ["version 40"],
     });
     for (let i = 2; i < 41_000; i++) run.happens(2, "m2", EVENT_WORDS, { what: "beats", weight: WEIGHT.plumbing });
-    const [first] = crowded(run).story.of({
+    const [first] = crowded(run).story.traced({
       explanation: "k/1 goes from version 57 to 40",
       evidence: {},
       event: 200,
@@ -171,7 +171,7 @@ test("a story folds repeats, and keeps the first outcome that differs", () => {
   });
   for (let i = 2; i < 14; i++)
     run.happens(i, "m1", EVENT_WORDS, { what: `create: pod-${i} is over quota`, same: "quota", about: ["k/1"] });
-  const lines = run.story.of({ explanation: "k/1 is short", evidence: {}, event: 20, atUs: 2e7 });
+  const lines = run.story.traced({ explanation: "k/1 is short", evidence: {}, event: 20, atUs: 2e7 });
   expect(lines.map((line) => withNote(line).what)).toEqual([
     "create: timeout",
     "create: pod-2 is over quota (12 times in 11 s)",

@@ -195,12 +195,7 @@ export class Story {
     return [own, own.step.cause ?? undefined].find((origin) => origin?.step.process.id === who);
   }
 
-  /** The few lines that led to an incident, in the order of the run. */
-  of(incident: StorySubject): readonly StoryLine[] {
-    return this.traced(incident).map(withoutSteps);
-  }
-
-  /** The lines of {@link of}, with the steps behind them. */
+  /** The few lines that led to an incident, in the order of the run, with the steps behind them. */
   traced(incident: StorySubject): readonly TracedLine[] {
     const marked = new Set(
       this.#citations.linesOf(incident.evidence["unexplainedRequest"]).map(({ number }) => number),
@@ -341,12 +336,6 @@ export class Story {
 export function storyEndOf({ evidence, atUs }: Pick<StorySubject, "evidence" | "atUs">): Micros {
   const ms = evidence["evidentAtMs"];
   return typeof ms === "number" ? Math.min(atUs, Math.round(ms * 1000)) : atUs;
-}
-
-/** Returns a line as plain data. */
-export function withoutSteps(traced: TracedLine): StoryLine {
-  const { step: _step, origin: _origin, affected: _affected, access: _access, ...line } = traced;
-  return line;
 }
 
 /** Returns a narrated line with its note, such as a repeat count, appended to its text in parentheses. */

@@ -152,9 +152,9 @@ export class WorkLog {
       );
   }
 
-  /** The work on an object, by worker. */
-  on(process: ProcessId, subject: string): ReadonlyMap<string, Work> {
-    return this.#work.get(process)?.get(subject) ?? new Map();
+  /** The work of one part of a process on an object, or by default that of the whole process. */
+  on(process: ProcessId, { subject, worker }: StepPart["span"] = NO_SPAN): Work | undefined {
+    return this.#work.get(process)?.get(subject)?.get(worker);
   }
 
   #addPart(step: TracedStep, span: Span): void {

@@ -1,4 +1,5 @@
 /** The tasks that make the attempts of a campaign's searches. */
+
 import { performance } from "node:perf_hooks";
 import type { BatchResult, CampaignPlan } from "../../engine/harness/campaign/campaign.ts";
 import type { AttemptAddress } from "../../engine/harness/campaign/search-rows.ts";
@@ -9,16 +10,13 @@ import { jobOf, type PipelineOptions } from "../../engine/searches/pipeline.ts";
 import { searchesOf } from "../../engine/searches/strategies.ts";
 import type { Job, Strategy } from "../../engine/searches/strategy.ts";
 import { isCounting } from "../../instrumentation/counters.ts";
-import type { PatchedBug } from "../bugs/catalogue.ts";
 import { outsidePromiseJobs } from "../scenarios/outside-promises.ts";
 import { writeActivity } from "./activity.ts";
 import type { ViolationAttributor } from "./attribution.ts";
 import { loadVersions } from "./change.ts";
+import type { SuiteTask } from "./tasks.ts";
 
-export interface PlanTask {
-  readonly suite: string;
-  /** The seeded bug to apply to the models. */
-  readonly bug?: PatchedBug | undefined;
+export interface PlanTask extends SuiteTask {
   readonly plan: CampaignPlan;
 }
 
@@ -77,8 +75,9 @@ export async function performBatch(
     isMeasured: isCounting(),
   };
   const hooks = { attributor, generate, onRun, goesOn, resume: resumerOf(suite), nowMs: () => performance.now() };
+  const { wrap = (strategy: Strategy) => strategy } = task;
   const searches = generate((own) => searchesOf(own, plan)).map(({ strategy, row }) => ({
-    strategy: task.wrap?.(strategy) ?? strategy,
+    strategy: wrap(strategy),
     row,
   }));
   if (task.cacheMemory !== undefined) {

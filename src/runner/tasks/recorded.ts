@@ -1,14 +1,8 @@
-import { isProgramConfig } from "../../engine/harness/suite/sandbox.ts";
 import type { Scenario } from "../../engine/harness/suite/scenario.ts";
 import type { AnySuite } from "../../engine/harness/suite/suite.ts";
 import { type PackedRecording, packStates } from "../web/packing.ts";
 import { recordRun } from "../web/recording.ts";
 import { redacted, redactorFor } from "./redaction.ts";
-
-/** The processes of a scenario that are programs of the user. */
-export function programProcessesOf(suite: AnySuite, scenario: Scenario): readonly string[] {
-  return suite.system(scenario).processes.flatMap(({ id, config }) => (isProgramConfig(config) ? [id] : []));
-}
 
 /** Runs a scenario, and records the data that its page shows, without secrets. */
 export function recordForPage(suite: AnySuite, scenario: Scenario): PackedRecording {

@@ -37,7 +37,7 @@ export class CommandCheck {
   readonly #planned: SuitePlan;
   readonly #test: VitestTest;
   readonly #subjects = new Map<string, CommandSubject>();
-  readonly #repeated = new WeakMap<Scenario, boolean>();
+  readonly #repeated = new WeakMap<Scenario, Promise<boolean>>();
   readonly #worker: PlainWorker | null;
 
   constructor(planned: SuitePlan, test: VitestTest) {
@@ -95,12 +95,9 @@ export class CommandCheck {
   async #repeats(scenario: Scenario): Promise<boolean> {
     const { suite } = this.#planned;
     if (this.#worker === null) return false;
-    if (!this.#repeated.has(scenario))
-      this.#repeated.set(
-        scenario,
-        this.#worker.repeats(await outsidePromiseJobs(suite, () => runToEnding(suite, scenario))),
-      );
-    return this.#repeated.get(scenario)!;
+    const repeats = async () =>
+      this.#worker!.repeats(await outsidePromiseJobs(suite, () => runToEnding(suite, scenario)));
+    return this.#repeated.getOrInsertComputed(scenario, repeats);
   }
 }
 

@@ -115,9 +115,7 @@ export class PlainWorker {
   explain(task: ExplainTask): Explanation {
     if (!this.repeats(task))
       throw new DifferentRunError("a worker without the test's aliases and mocks does not repeat the run");
-    const answer = this.#call(explainInWorker, task);
-    if ("brokenFix" in answer) throw new FixError(answer.brokenFix);
-    return answer;
+    return unlessBroken(this.#call(explainInWorker, task));
   }
 
   /**
@@ -127,9 +125,7 @@ export class PlainWorker {
    */
   explainWorld(task: WorldTask): Attribution {
     if (this.#ask(task.suite, loadInWorker, { suite: task.suite }) === null) return { kind: "new" };
-    const answer = this.#call(explainWorldInWorker, task);
-    if ("brokenFix" in answer) throw new FixError(answer.brokenFix);
-    return answer;
+    return unlessBroken(this.#call(explainWorldInWorker, task));
   }
 
   close(): void {
@@ -220,37 +216,41 @@ export async function digestInWorker(generated: GeneratedRun & InModules): Promi
   return digestOf(suite, await generate(suite, generated));
 }
 
+/** The message of a `FixError`. A worker passes on other errors only as text. */
+interface BrokenFix {
+  readonly brokenFix: string;
+}
+
+function asBrokenFix(error: unknown): BrokenFix {
+  if (error instanceof FixError) return { brokenFix: error.message };
+  throw error;
+}
+
+function unlessBroken<Answer extends object>(answer: Answer | BrokenFix): Answer {
+  if ("brokenFix" in answer) throw new FixError(answer.brokenFix);
+  return answer;
+}
+
 /** @public */
-export async function explainWorldInWorker(
-  task: WorldTask & InModules,
-): Promise<Attribution | { readonly brokenFix: string }> {
+export async function explainWorldInWorker(task: WorldTask & InModules): Promise<Attribution | BrokenFix> {
   const { name, bounds } = task.world;
   const suite = loaderOf(task);
   const { smallWorlds } = await suite(task.suite);
   const world = smallWorlds?.worlds.find((one) => one.name === name && deepEqual(one.bounds, bounds));
   if (world?.repeat === undefined || world.repeat(task.counterexample.steps) !== task.repeated) return { kind: "new" };
   const attributor = new ViolationAttributor({ suite }, task.suite, task.findings, null);
-  try {
-    return await attributor.attributeInWorld(world, task.counterexample, task.likely);
-  } catch (error) {
-    if (error instanceof FixError) return { brokenFix: error.message };
-    throw error;
-  }
+  return attributor.attributeInWorld(world, task.counterexample, task.likely).catch(asBrokenFix);
 }
 
 /** @public */
-export async function explainInWorker(
-  task: ExplainTask & InModules,
-): Promise<Explanation | { readonly brokenFix: string }> {
+export async function explainInWorker(task: ExplainTask & InModules): Promise<Explanation | BrokenFix> {
   const { scenario, violation } = task;
   const attributor = new ViolationAttributor({ suite: loaderOf(task) }, task.suite, task.findings, null);
   if (task.wantsAfterFixes)
     return { findings: null, afterFixes: await attributor.violationAfterFixes(scenario, violation) };
-  try {
-    const attribution = await attributor.attribute(scenario, violation);
-    return { findings: attribution.kind === "known" ? attribution.findings : null, afterFixes: null };
-  } catch (error) {
-    if (error instanceof FixError) return { brokenFix: error.message };
-    throw error;
-  }
+  const explain = (found: Attribution) => ({
+    findings: found.kind === "known" ? found.findings : null,
+    afterFixes: null,
+  });
+  return attributor.attribute(scenario, violation).then(explain, asBrokenFix);
 }

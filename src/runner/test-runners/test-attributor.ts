@@ -2,7 +2,7 @@
 
 import { candidateFindings, suspectedFindingsOf } from "../../engine/harness/edits/known-findings.ts";
 import type { Violation } from "../../engine/harness/run/run.ts";
-import type { OtherCause, Trial } from "../../engine/harness/shrinking/shrink-trial.ts";
+import type { Trial } from "../../engine/harness/shrinking/shrink-trial.ts";
 import type { Scenario } from "../../engine/harness/suite/scenario.ts";
 import type { AnySuite } from "../../engine/harness/suite/suite.ts";
 import { printable } from "../../engine/narration/text.ts";
@@ -55,11 +55,7 @@ export class TestAttributor extends ViolationAttributor {
     return (await this.#explain(scenario, violation, true))?.afterFixes ?? null;
   }
 
-  override otherCauseOf(
-    scenario: Scenario,
-    violation: Violation,
-    causes: Trial["otherCauses"],
-  ): Promise<OtherCause | null> {
+  override otherCauseOf(scenario: Scenario, violation: Violation, causes: Trial["otherCauses"]) {
     return super.otherCauseOf(scenario, violation, causes.length === 0 ? causes : "all");
   }
 

@@ -22,23 +22,18 @@ export interface BatchRunner {
   make(runs: readonly number[], giveUp: AbortSignal, mayCutRun?: boolean): Promise<BatchResult | null>;
 }
 
-export interface BatchOptions {
+export interface BatchOptions extends Pick<BatchTask, "completesRuns" | "selfCheck" | "untilMs"> {
   /**
    * Whether to stop at the first violation. The result then includes only the runs up to the lowest-numbered one with a
    * violation.
    */
   readonly bail: boolean;
-  /** Set if the campaign may still excuse a violation, so that none may cut its own run short. */
-  readonly completesRuns?: boolean | undefined;
-  readonly selfCheck: boolean;
   /** Whether to measure which lines and branches are executed. */
   readonly coverage?: boolean;
   /** The seeded bug to look for. Only violations that occur solely with this bug count and stop the campaign. */
   readonly bug?: PatchedBug;
   /** The time limit for one run, in seconds. A run that takes longer is stopped, together with its worker. */
   readonly runSecondsMax: number;
-  /** The time at which long searches stop, in milliseconds since 1970. */
-  readonly untilMs?: number | undefined;
   /** The cache that the workers give to the suite. It must serve no other suite or variant. */
   readonly cache?: SharedCache | undefined;
   /** Called every second during an exhaustive search, with its run number and its number of states. */

@@ -23,7 +23,7 @@ claimThread();
 enterScope();
 
 /** Performs a task. The first task with a suite loads it. */
-export async function performInWorker(kind: TaskKind, input: Tasks[TaskKind]["input"]): Promise<unknown> {
+async function performInWorker(kind: TaskKind, input: Tasks[TaskKind]["input"]): Promise<unknown> {
   if (kind === "call") {
     const { module, name, argument } = input as CallTask;
     return (await import(module))[name](argument);

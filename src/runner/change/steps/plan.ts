@@ -38,18 +38,12 @@ interface Context {
   readonly signal: AbortSignal;
 }
 
-/** A changed function or value, with the path of its file in the project. */
-type Place = ChangeResult["values"][number];
-
 /** The change of a campaign's suite. */
-export interface PlannedChange {
+export interface PlannedChange extends Pick<ChangeResult, "values" | "addedFiles" | "removedFiles"> {
   /** Absent if there is nothing to compare. The campaign then has the attempts that it has without a base. */
   readonly plan?: ChangePlan;
   /** The changed functions that the suite loads, with their numbers. */
-  readonly functions: readonly (Place & { readonly number: number })[];
-  readonly values: readonly Place[];
-  readonly addedFiles: readonly string[];
-  readonly removedFiles: readonly string[];
+  readonly functions: readonly (ChangeResult["values"][number] & { readonly number: number })[];
   readonly obstacles: readonly string[];
 }
 

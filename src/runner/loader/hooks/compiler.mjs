@@ -40,7 +40,10 @@ export function compileSource(source, file, cache) {
   if (stored.startsWith(hash("sha1", cached))) return cached;
   const code = compile(source, file);
   try {
-    writeCacheEntry(entry, hash("sha1", code) + code);
+    // Write a temporary file and rename it, so that other threads never read half a file.
+    const draft = `${entry}-${randomUUID()}`;
+    writeFileSync(draft, hash("sha1", code) + code);
+    renameSync(draft, entry);
   } catch {
     // The disk is full or the cache was removed, so the next start compiles the source again.
   }
@@ -79,15 +82,4 @@ function readCacheEntry(file) {
   } catch {
     return "";
   }
-}
-
-/**
- * Writes a temporary file and renames it, so that other threads never read half a file.
- *
- * @type {(file: string, code: string) => void}
- */
-function writeCacheEntry(file, code) {
-  const draft = `${file}-${randomUUID()}`;
-  writeFileSync(draft, code);
-  renameSync(draft, file);
 }
