@@ -8,10 +8,11 @@ import { Deadline } from "./deadline.ts";
 import type { RunContext } from "./suite-run.ts";
 import { ViolationCollector } from "./violations.ts";
 
-function collectorFor(context: object): ViolationCollector {
+/** @param command the replay command that needs no file. Without it, each row's command names its failure file */
+function collectorFor(context: object, command: string | null = null): ViolationCollector {
   const suite = { name: "lamps", properties: [] } as unknown as AnySuite;
   const commands = new ReplayCommands(suite, { modules: [], findings: ["known"] });
-  commands.forViolation = () => "portable";
+  commands.forViolation = () => command;
   return new ViolationCollector({ ...context, deadline: Deadline.NONE } as RunContext, suite, commands);
 }
 
@@ -133,7 +134,7 @@ test.each<[string, string, boolean, RegExp, string?]>([
     work: { finish: async () => null },
   };
   const first = found(1, "the lamp is off", "patch");
-  const collector = collectorFor(context);
+  const collector = collectorFor(context, "portable");
   const [row] = await collector.finish([{ first, occurrences: 1 }], () => first);
   expect(row!.replay).toMatch(command);
 });

@@ -2,12 +2,12 @@ import { readFileSync } from "node:fs";
 import { basename, isAbsolute, relative, resolve, sep } from "node:path";
 import process from "node:process";
 import { gzipSync } from "node:zlib";
-import type { Plugin } from "esbuild";
+import type { BuildOptions, Plugin } from "esbuild";
 import { loadedSandbox, type ProgramLocation } from "../../engine/harness/suite/sandbox.ts";
 import type { Redactor } from "../../engine/narration/redactor.ts";
 import { filesBelow, isDirectory, isFile } from "../../os/files.ts";
 import { isSourceFile, readSource } from "../../os/own-files.ts";
-import { PROJECT_ROOT } from "../files/project.ts";
+import { isOwnCode, PROJECT_ROOT } from "../files/project.ts";
 import type { PackedSources, SourceFile, SourceFunction } from "../web/code/sources.ts";
 
 /**
@@ -25,9 +25,6 @@ const WITH_RULES = /^(properties\/|models\/(?!kernel\/|machinery\/(?!client\/)))
 
 const SOURCE = /\.([cm]?[jt]sx?|json|txt|go)$/;
 
-/** Matches the paths of seatrial's own code. Its examples and test fixtures count as user code. */
-const OURS = /^(dist|models|properties|src)\//;
-
 /**
  * Returns a file with the path under which a page shows it. Returns null for libraries and the simulator, whose code is
  * not shown.
@@ -35,8 +32,7 @@ const OURS = /^(dist|models|properties|src)\//;
 export function pageFileOf(file: string, text: string): PageFile | null {
   if (!SOURCE.test(file)) return null;
   const inRoot = pathBelow(PROJECT_ROOT, file);
-  if (inRoot !== null && OURS.test(inRoot))
-    return WITH_RULES.test(inRoot) ? { path: inRoot, text, isOwn: false } : null;
+  if (inRoot !== null && isOwnCode(file)) return WITH_RULES.test(inRoot) ? { path: inRoot, text, isOwn: false } : null;
   if ((inRoot ?? file).split(/[/\\]/).includes("node_modules")) return null;
   // Pages get published, so the path must not reveal where the project is on the user's machine.
   return { path: inRoot ?? pathBelow(process.cwd(), file) ?? outsidePath(file), text, isOwn: true };
@@ -75,37 +71,32 @@ export function packSources(files: readonly PageFile[], functions: readonly Sour
 }
 
 /** An esbuild plugin that keeps seatrial itself out of a bundle of the user's modules. */
-export const withoutSeatrial: Plugin = {
+const withoutSeatrial: Plugin = {
   name: "without-seatrial",
   setup(bundler) {
     bundler.onResolve({ filter: /^(\.|seatrial)/ }, ({ path, resolveDir }) => {
-      const isOurs = path.startsWith("seatrial") || OURS.test(pathBelow(PROJECT_ROOT, resolve(resolveDir, path)) ?? "");
+      const isOurs = path.startsWith("seatrial") || isOwnCode(resolve(resolveDir, path));
       return isOurs ? { path, external: true } : undefined;
     });
   },
 };
 
+/** Bundles the user's modules in memory, without seatrial. */
+export async function bundleUserModules(modules: readonly string[], options: BuildOptions) {
+  const { build } = await import("esbuild");
+  const entryPoints = modules.map((module) => resolve(module));
+  const inMemory = { bundle: true, write: false, outdir: "/", logLevel: "silent" } as const;
+  return build({ ...options, ...inMemory, entryPoints, plugins: [withoutSeatrial] });
+}
+
 /** The user's modules, and the files of the user that they import. */
 export async function userFilesOf(modules: readonly string[], redactor: Redactor): Promise<readonly UserFile[]> {
   if (modules.length === 0) return [];
-  const { build } = await import("esbuild");
-  const entryPoints = modules.map((module) => resolve(module));
-  const paths = await build({
-    entryPoints,
-    bundle: true,
-    write: false,
-    outdir: "/",
-    logLevel: "silent",
-    metafile: true,
-    platform: "node",
-    format: "esm",
-    packages: "external",
-    absWorkingDir: PROJECT_ROOT,
-    plugins: [withoutSeatrial],
-  }).then(
+  const forNode = { platform: "node", format: "esm", packages: "external" } as const;
+  const paths = await bundleUserModules(modules, { ...forNode, metafile: true, absWorkingDir: PROJECT_ROOT }).then(
     ({ metafile }) => Object.keys(metafile?.inputs ?? {}).map((path) => resolve(PROJECT_ROOT, path)),
     // Fall back to the entry points, because Node can load some modules that esbuild cannot bundle.
-    () => entryPoints,
+    () => modules.map((module) => resolve(module)),
   );
   return paths.flatMap((path) => readUserFile(path, redactor) ?? []).filter(({ isOwn }) => isOwn);
 }

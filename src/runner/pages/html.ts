@@ -13,7 +13,7 @@ import { type Location, placesIn } from "../web/code/sources.ts";
 import { describeProperties, type PageData } from "../web/data.ts";
 import type { PackedRecording } from "../web/packing.ts";
 import { bundleViewer, PAGE_DATA, renderDocument, specifierOf } from "./document.ts";
-import { filesOfRun, type PageFile, packSources, type UserFile, userFilesOf, withoutSeatrial } from "./files.ts";
+import { bundleUserModules, filesOfRun, type PageFile, packSources, type UserFile, userFilesOf } from "./files.ts";
 import { PROBES_GLOBAL } from "./instrument.ts";
 import { withoutLiterals } from "./literals.ts";
 import { bundleScript, bundleSimulator, type SimulatorBundle } from "./script.ts";
@@ -112,13 +112,10 @@ async function simulatorWith(
  * Whether these modules need Node's modules or its environment, not counting seatrial and Vitest. This check is much
  * faster than building the full bundle.
  */
-async function importNode(modules: readonly string[]): Promise<boolean> {
-  const { build } = await import("esbuild");
-  const entryPoints = modules.map((module) => resolve(module));
-  const options = { entryPoints, bundle: true, write: false, outdir: "/", logLevel: "silent" } as const;
+function importNode(modules: readonly string[]): Promise<boolean> {
   const marker = "$seatrialEnvironment";
   const define = { "process.env": marker, "import.meta.env": marker };
-  return build({ ...options, platform: "browser", define, external: ["vitest"], plugins: [withoutSeatrial] }).then(
+  return bundleUserModules(modules, { platform: "browser", define, external: ["vitest"] }).then(
     ({ outputFiles }) => outputFiles.some(({ text }) => text.includes(marker)),
     () => true,
   );

@@ -49,14 +49,14 @@ export class ScenarioReplayer {
   readonly #pool: TaskRunner;
   readonly #code: NamedCode;
   #findings: readonly KnownFinding[] = [];
-  readonly #runSecondsMax: number;
+  protected readonly runSecondsMax: number;
   /** The result of shrinking, which has already verified that no known finding explains it. */
   #shrunk: Scenario | null = null;
 
   constructor(pool: TaskRunner, code: NamedCode, runSecondsMax = Number.POSITIVE_INFINITY) {
     this.#pool = pool;
     this.#code = code;
-    this.#runSecondsMax = runSecondsMax;
+    this.runSecondsMax = runSecondsMax;
   }
 
   setFindings(findings: readonly KnownFinding[]): void {
@@ -80,7 +80,7 @@ export class ScenarioReplayer {
     if ((await this.#explain(task, before.verdict.violation)).length > 0) return null;
     control.progress.begin("shrinking");
     const found = { violation: before.verdict.violation, events: before.events };
-    const limits = { ...control, suite: source.suite, found, runSecondsMax: this.#runSecondsMax };
+    const limits = { ...control, suite: source.suite, found, runSecondsMax: this.runSecondsMax };
     const after = await finishViolation(this.#pool, { ...task, shrink: true }, limits);
     const { expect: _expect, title: _title, ...scenario } = after.scenario;
     this.#shrunk = scenario;
@@ -206,8 +206,8 @@ export class ScenarioReplayer {
 
   protected timeout(): AbortSignal {
     const controller = new AbortController();
-    const reason = `the run took longer than ${this.#runSecondsMax} s (--run-timeout)`;
-    setTimeout(() => controller.abort(reason), Math.min(this.#runSecondsMax * 1000, 2 ** 31 - 1)).unref();
+    const reason = `the run took longer than ${this.runSecondsMax} s (--run-timeout)`;
+    setTimeout(() => controller.abort(reason), Math.min(this.runSecondsMax * 1000, 2 ** 31 - 1)).unref();
     return controller.signal;
   }
 }
@@ -216,7 +216,6 @@ export class ScenarioReplayer {
 export class Replayer extends ScenarioReplayer {
   readonly #pool: WorkerPool;
   readonly #modules: readonly string[];
-  readonly #runSecondsMax: number;
 
   /** @param workersMax the number of workers that shrinking may use */
   constructor({ modules, real }: Variant, runSecondsMax = Number.POSITIVE_INFINITY, workersMax = 1) {
@@ -224,7 +223,6 @@ export class Replayer extends ScenarioReplayer {
     super(pool, { modules, moduleOf: (suite, implied) => moduleOf(suite, modules, implied) }, runSecondsMax);
     this.#pool = pool;
     this.#modules = modules;
-    this.#runSecondsMax = runSecondsMax;
   }
 
   /** Lets the worker load a suite while this thread does the same. A later task reports any error. */
@@ -241,7 +239,7 @@ export class Replayer extends ScenarioReplayer {
   async attemptOf(run: CampaignRun, address: AttemptAddress | undefined): Promise<ReplaySource> {
     const { attemptAt, firstFailingAttempt } = await import("./attempts.ts");
     return address === undefined
-      ? firstFailingAttempt(this.#pool, run, this.#runSecondsMax)
+      ? firstFailingAttempt(this.#pool, run, this.runSecondsMax)
       : attemptAt(this.#pool, run, address, this.timeout());
   }
 
@@ -276,7 +274,7 @@ export class Replayer extends ScenarioReplayer {
   /** Records a replayed violation as a known bug. Returns the sentences that tell the user about it. */
   async recordAsKnown(replayed: ReplayedRun, recording: Pick<Recording, "reason" | "findings" | "output">) {
     const { recordKnownBug } = await import("./known-bug.ts");
-    const own = { pool: this.#pool, modules: this.#modules, runSecondsMax: this.#runSecondsMax };
+    const own = { pool: this.#pool, modules: this.#modules, runSecondsMax: this.runSecondsMax };
     return recordKnownBug(replayed, { ...recording, ...own });
   }
 

@@ -98,11 +98,6 @@ export function isFault({ role }: StoryLine): boolean {
   return role === "fault" || role === "networkFault";
 }
 
-/** Whether a line is about a network fault. A long run has many, and most are unrelated to the incident. */
-export function isNetworkFault(line: StoryLine): boolean {
-  return line.role === "networkFault";
-}
-
 function namesOf({ who, whom, about }: StoryLine): Set<string> {
   return new Set(whom === undefined ? [who, ...about] : [who, whom, ...about]);
 }

@@ -9,7 +9,7 @@ import type { TraceEntry } from "../../engine/simulator/trace.ts";
 import { causalPastOf } from "./causal-past.ts";
 import { CitationFinder, valuesIn } from "./citations.ts";
 import { FaultLines } from "./fault-lines.ts";
-import { isFault, isNetworkFault, RelevanceScorer } from "./relevance.ts";
+import { isFault, RelevanceScorer } from "./relevance.ts";
 import { foldLoops, RepeatCounter, repeatKeyOf, requestsAnsweredBy } from "./repeats.ts";
 
 /**
@@ -309,10 +309,11 @@ export class Story {
     const narrated = needed.length > 0 ? needed : whole.filter(({ line }) => line.weight >= WEIGHT.change);
     const best = lastOfEach(narrated, repeatKeyOf);
     const few = best.length > LINES_MAX ? lastOfEach(best, (line) => line.alike ?? repeatKeyOf(line)) : best;
+    // A long run has many network faults, and most are unrelated to the incident.
     let faults = 0;
     return few
       .sort((a, b) => b.score - a.score)
-      .filter(({ line }) => !isNetworkFault(line) || ++faults <= NETWORK_FAULTS_MAX)
+      .filter(({ line }) => line.role !== "networkFault" || ++faults <= NETWORK_FAULTS_MAX)
       .map(({ line }) => line);
   }
 
