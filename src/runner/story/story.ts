@@ -9,7 +9,7 @@ import type { TraceEntry } from "../../engine/simulator/trace.ts";
 import { causalPastOf } from "./causal-past.ts";
 import { CitationFinder, valuesIn } from "./citations.ts";
 import { FaultLines } from "./fault-lines.ts";
-import { isFault, isNetworkFault, RelevanceScorer } from "./relevance.ts";
+import { isFault, RelevanceScorer } from "./relevance.ts";
 import { foldLoops, RepeatCounter, repeatKeyOf, requestsAnsweredBy } from "./repeats.ts";
 
 /**
@@ -195,12 +195,7 @@ export class Story {
     return [own, own.step.cause ?? undefined].find((origin) => origin?.step.process.id === who);
   }
 
-  /** The few lines that led to an incident, in the order of the run. */
-  of(incident: StorySubject): readonly StoryLine[] {
-    return this.traced(incident).map(withoutSteps);
-  }
-
-  /** The lines of {@link of}, with the steps behind them. */
+  /** The few lines that led to an incident, in the order of the run, with the steps behind them. */
   traced(incident: StorySubject): readonly TracedLine[] {
     const marked = new Set(
       this.#citations.linesOf(incident.evidence["unexplainedRequest"]).map(({ number }) => number),
@@ -314,10 +309,11 @@ export class Story {
     const narrated = needed.length > 0 ? needed : whole.filter(({ line }) => line.weight >= WEIGHT.change);
     const best = lastOfEach(narrated, repeatKeyOf);
     const few = best.length > LINES_MAX ? lastOfEach(best, (line) => line.alike ?? repeatKeyOf(line)) : best;
+    // A long run has many network faults, and most are unrelated to the incident.
     let faults = 0;
     return few
       .sort((a, b) => b.score - a.score)
-      .filter(({ line }) => !isNetworkFault(line) || ++faults <= NETWORK_FAULTS_MAX)
+      .filter(({ line }) => line.role !== "networkFault" || ++faults <= NETWORK_FAULTS_MAX)
       .map(({ line }) => line);
   }
 
@@ -341,12 +337,6 @@ export class Story {
 export function storyEndOf({ evidence, atUs }: Pick<StorySubject, "evidence" | "atUs">): Micros {
   const ms = evidence["evidentAtMs"];
   return typeof ms === "number" ? Math.min(atUs, Math.round(ms * 1000)) : atUs;
-}
-
-/** Returns a line as plain data. */
-export function withoutSteps(traced: TracedLine): StoryLine {
-  const { step: _step, origin: _origin, affected: _affected, access: _access, ...line } = traced;
-  return line;
 }
 
 /** Returns a narrated line with its note, such as a repeat count, appended to its text in parentheses. */
