@@ -16,6 +16,7 @@ export class HostGaps<T extends MachineTypes> {
   readonly #unmet: ObligationCounts[] = [];
   readonly #unknownNames = new Set<string>();
   #hasContact = false;
+  #hasReadEnd = false;
 
   /**
    * @param programs the number of hosts and services
@@ -42,14 +43,20 @@ export class HostGaps<T extends MachineTypes> {
 
   /** A name that is not found may be that of an optional host. So it counts only if the programs never meet. */
   obligationsAtEnd(processes: readonly ProcessView<T>[]): ObligationCounts | undefined {
-    for (const process of processes) this.read(process);
+    this.#readEnd(processes);
     const needsContact = this.#programs > 1 && this.#unknownNames.size > 0;
     const contact = needsContact ? countOf("host/reached", "", Number(this.#hasContact)) : undefined;
     return joinCounts([...this.#unmet, contact]);
   }
 
   remarksAtEnd(processes: readonly ProcessView<T>[]): readonly Remark[] {
-    for (const process of processes) this.read(process);
+    this.#readEnd(processes);
     return [...this.#unknownNames].map((name) => remark("host/unknown", name));
+  }
+
+  /** Reads the last states once, whichever result is asked for first. A run with a violation has no `atEnd`. */
+  #readEnd(processes: readonly ProcessView<T>[]): void {
+    if (!this.#hasReadEnd) for (const process of processes) this.read(process);
+    this.#hasReadEnd = true;
   }
 }

@@ -15,3 +15,16 @@ test.each([
   guardProperties([])[0]!.monitor(context as never).atEnd!();
   expect(context.undecided).toHaveBeenCalledWith(expect.stringMatching(explanation));
 });
+
+test.each([
+  ["remarks", "obligations"],
+  ["obligations", "remarks"],
+] as const)("the last state of a process is read once for %s and %s", (first, second) => {
+  const read = vi.fn(() => ["commit"]);
+  const state = { exports: Object.defineProperty({}, "postgresProbeMisses", { get: read }) };
+  const context = { processes: [{ id: "db", config: {}, state }] };
+  const monitor = guardProperties([], ["db"], () => [], true)[0]!.monitor(context as never);
+  const results = { [first]: monitor[first]!(), [second]: monitor[second]!() };
+  expect(results).toEqual({ remarks: [], obligations: { "postgres/commits-probed db": 0 } });
+  expect(read).toHaveBeenCalledOnce();
+});
