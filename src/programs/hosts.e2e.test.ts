@@ -112,7 +112,8 @@ test.each([
 ])("programs that connect to %j on %i hosts have the obligations %j", (peers, nodes, expected) => {
   const source = `require("net").createServer().listen(80);
     for (const host of ${JSON.stringify(peers)}) require("net").connect(80, host).on("error", () => {});`;
-  const faults = [{ kind: "kill", atMs: 1000, target: "n1", downMs: 100 }];
+  // After a power failure the host sends `gone` to its peers, which must not count as contact.
+  const faults = [{ kind: "crash", atMs: 1000, target: "n1", downMs: 100 }];
   expect(run(source, { nodes }, { faults }).obligations).toEqual(expected);
 });
 
