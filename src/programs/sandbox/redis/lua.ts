@@ -77,7 +77,7 @@ function replyOf(value: LuaValue): Reply {
   if (typeof error === "string") return new ErrorReply(error);
   if (typeof status === "string") return new Status(status.replace(/[\r\n]/g, " "));
   for (const type of ["double", "big_number", "verbatim_string", "map", "set"])
-    if (value.has(type)) running.script.reportGap?.(`a Lua reply with the field ${type}`);
+    if (value.has(type)) running.script.reportGap(`a Lua reply with the field ${type}`);
   const items: Reply[] = [];
   while (value.has(items.length + 1)) items.push(replyOf(value.get(items.length + 1)!));
   return items;
@@ -107,7 +107,7 @@ const LIBRARIES: Readonly<Record<string, Readonly<Record<string, LuaFunction | L
 
 const PRELUDE_ARGUMENTS: readonly LuaFunction[] = [
   returning((state) => {
-    running.script.reportGap?.(stringAt(state, 1));
+    running.script.reportGap(stringAt(state, 1));
     return [`${stringAt(state, 1)} cannot be simulated`];
   }),
   returning((state) => [translateSource(stringAt(state, 1))]),
@@ -185,7 +185,7 @@ function withCompiled<T>({ text, sha }: Pick<Script, "text" | "sha">, use: (stat
 }
 
 function endScript(state: State): void {
-  running.script.reportGap?.(ENDLESS);
+  running.script.reportGap(ENDLESS);
   // From now on each instruction fails, so that no `pcall` can go on.
   lua.lua_sethook(state, endScript, lua.LUA_MASKCOUNT, 1);
   lauxlib.luaL_error(state, bytesOf(`${ENDLESS} cannot be simulated`));
@@ -194,7 +194,7 @@ function endScript(state: State): void {
 function run(script: Script, call: (command: readonly string[]) => Reply): Reply {
   return withCompiled(script, (state) => {
     running = { script, call, addresses: [], line: 1 };
-    seedGenerator(script.seed ?? 0);
+    seedGenerator(script.seed);
     for (const [name, items] of Object.entries({ KEYS: script.keys, ARGV: script.args })) {
       push(state, items);
       lua.lua_setfield(state, GLOBALS, bytesOf(name));

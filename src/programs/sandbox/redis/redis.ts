@@ -13,12 +13,12 @@ import { STRING_COMMANDS } from "./commands/strings.ts";
 import { gapOf, Unsupported } from "./gaps.ts";
 import { ErrorReply, encodeReply, NULL_ARRAY, type Reply, Status } from "./reply.ts";
 import { type Lua, SCRIPT_COMMANDS, ScriptCache } from "./scripts.ts";
-import { SERVER_COMMANDS, type ServerCommand } from "./serving.ts";
+import { SERVER_COMMANDS } from "./serving.ts";
 import { initialSettings } from "./settings.ts";
 import { Keyspace } from "./store.ts";
 import { PUBSUB_COMMANDS } from "./subscriptions.ts";
 
-const DATA: ReadonlyMap<string, Command> = new Map(
+const COMMANDS: ReadonlyMap<string, Command> = new Map(
   [
     STRING_COMMANDS,
     KEY_COMMANDS,
@@ -28,10 +28,10 @@ const DATA: ReadonlyMap<string, Command> = new Map(
     SORTED_SET_COMMANDS,
     STREAM_COMMANDS,
     GROUP_COMMANDS,
+    SERVER_COMMANDS,
+    PUBSUB_COMMANDS,
+    SCRIPT_COMMANDS,
   ].flatMap((commands) => Object.entries(commands)),
-);
-const CONNECTION: ReadonlyMap<string, ServerCommand> = new Map(
-  [SERVER_COMMANDS, PUBSUB_COMMANDS, SCRIPT_COMMANDS].flatMap((commands) => Object.entries(commands)),
 );
 /** Matches the commands that a subscribed client may send in protocol version 2 (RESP2). */
 const WHILE_SUBSCRIBED = /^(P?(UN)?SUBSCRIBE|PING|QUIT|RESET)$/;
@@ -46,6 +46,7 @@ export interface RedisHost {
   /** Persists a batch of commands that changed data. Called before the client gets its reply. */
   keep(work: CommandBatch): void;
   readonly lua: Lua | null;
+  /** If false, the first batch of a scan has all items. */
   readonly hasPartialScans: boolean;
   /**
    * The Redis setting `appendfsync`, which says when persisted commands are synced to disk: `always` or `everysec`.
@@ -53,7 +54,7 @@ export interface RedisHost {
    */
   readonly appendfsync?: string | undefined;
   /** Called when a client uses a command or option that a real Redis has and this one lacks. */
-  reportGap?(name: string): void;
+  reportGap(name: string): void;
   /**
    * Reports a duration that clients rely on, such as the expiry of a lock, so that the simulator can generate faults
    * that outlast it.
@@ -140,7 +141,7 @@ export class Redis {
   #reply(client: Client, command: readonly string[]): Reply | BlockedCommand | undefined {
     const name = command[0]!.toUpperCase();
     try {
-      const known = this.#arityOf(command);
+      const run = implementationOf(command);
       if (client.version === 2 && client.isSubscribed && !WHILE_SUBSCRIBED.test(name))
         throw new ErrorReply(
           `ERR Can't execute '${command[0]!.toLowerCase()}': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed in this context`,
@@ -149,7 +150,7 @@ export class Redis {
         client.queue.push(command);
         return new Status("QUEUED");
       }
-      return known === "data" ? this.run(client, command) : CONNECTION.get(name)![1](this, client, command.slice(1));
+      return this.#execute(run, client, command);
     } catch (error) {
       if (!(error instanceof ErrorReply)) throw error;
       if (client.queue !== null && !/^(MULTI|WATCH|EXEC)$/.test(name)) client.isSpoiled = true;
@@ -159,40 +160,24 @@ export class Redis {
 
   #refuse(command: readonly string[], error: ErrorReply): ErrorReply {
     const gap = gapOf(command, error);
-    if (gap !== null) this.surroundings.reportGap?.(gap);
+    if (gap !== null) this.surroundings.reportGap(gap);
     return error;
   }
 
-  #arityOf(command: readonly string[]): "data" | "connection" {
-    const name = command[0]!.toUpperCase();
-    const [arity] = DATA.get(name) ?? CONNECTION.get(name) ?? [];
-    if (arity === undefined) {
-      const args = command.slice(1).map((arg) => `'${arg.slice(0, 128)}' `);
-      const more = args.length === 0 ? "" : `, with args beginning with: ${args.join("").slice(0, 128)}`;
-      // An unknown command counts as unsupported, because a later Redis or a module may have it.
-      throw new Unsupported(name, `ERR unknown command '${command[0]!.slice(0, 128)}'${more}`);
-    }
-    const count = command.length - 1;
-    if (arity >= 0 && !Object.is(arity, -0) ? count !== arity : count < -arity)
-      throw new ErrorReply(`ERR wrong number of arguments for '${command[0]!.toLowerCase()}' command`);
-    return DATA.has(name) ? "data" : "connection";
-  }
-
-  /** Executes a command that reads or writes data, as opposed to a connection command. */
-  run(client: Pick<Client, "database">, [name, ...args]: readonly string[]): Reply | BlockedCommand {
+  #execute(run: Command[1], client: Client, command: readonly string[]): Reply | BlockedCommand | undefined {
     const redis = this;
     const call: CommandCall = {
-      args,
+      args: command.slice(1),
+      redis,
+      client,
       store: this.stores[client.database]!,
       // A command that has waited goes on at a later time.
       get now() {
         return redis.now;
       },
       random: this.random,
-      hasPartialScans: this.surroundings.hasPartialScans,
-      onIdleTime: (ms) => this.surroundings.reportDuration?.(ms, "an idle time in Redis"),
     };
-    const reply = DATA.get(name!.toUpperCase())![1](call);
+    const reply = run(call);
     if (!(reply instanceof BlockedCommand)) return reply;
     return reply.attempt() ?? reply;
   }
@@ -200,10 +185,7 @@ export class Redis {
   /** Executes a command inside a transaction or script, where a blocking command returns at once instead of waiting. */
   runNow(client: Client, command: readonly string[]): Reply {
     try {
-      const isData = this.#arityOf(command) === "data";
-      const reply = isData
-        ? this.run(client, command)
-        : CONNECTION.get(command[0]!.toUpperCase())![1](this, client, command.slice(1));
+      const reply = this.#execute(implementationOf(command), client, command);
       return reply instanceof BlockedCommand ? reply.otherwise : (reply ?? NULL_ARRAY);
     } catch (error) {
       if (error instanceof ErrorReply) return this.#refuse(command, error);
@@ -280,4 +262,20 @@ export class Redis {
       return error.message.startsWith("WRONGTYPE") ? null : error;
     }
   }
+}
+
+/** Looks a command up. Throws an error reply if it is unknown, or has the wrong number of arguments. */
+function implementationOf(command: readonly string[]): Command[1] {
+  const name = command[0]!.toUpperCase();
+  const [arity, run] = COMMANDS.get(name) ?? [];
+  if (arity === undefined) {
+    const args = command.slice(1).map((arg) => `'${arg.slice(0, 128)}' `);
+    const more = args.length === 0 ? "" : `, with args beginning with: ${args.join("").slice(0, 128)}`;
+    // An unknown command counts as unsupported, because a later Redis or a module may have it.
+    throw new Unsupported(name, `ERR unknown command '${command[0]!.slice(0, 128)}'${more}`);
+  }
+  const count = command.length - 1;
+  if (arity >= 0 && !Object.is(arity, -0) ? count !== arity : count < -arity)
+    throw new ErrorReply(`ERR wrong number of arguments for '${command[0]!.toLowerCase()}' command`);
+  return run!;
 }

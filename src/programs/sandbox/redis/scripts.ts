@@ -1,9 +1,8 @@
 import { createHash } from "node:crypto";
-import { parseInteger } from "./call.ts";
+import { type CommandCall, type Commands, parseInteger } from "./call.ts";
 import { LUA_GAP, Unsupported, unknownSubcommand } from "./gaps.ts";
 import type { Redis } from "./redis.ts";
 import { ErrorReply, OK, type Reply } from "./reply.ts";
-import type { ServerCommand } from "./serving.ts";
 
 /**
  * The interface of the Lua interpreter that runs the scripts which clients send to the simulated Redis. `lua.ts`
@@ -17,7 +16,7 @@ export interface Lua {
    */
   run(script: Script, call: (command: readonly string[]) => Reply): Reply;
   /** Compiles a script. Returns the compile error, or null on success. */
-  compile?(script: Pick<Script, "text" | "sha">): ErrorReply | null;
+  compile(script: Pick<Script, "text" | "sha">): ErrorReply | null;
 }
 
 export interface Script {
@@ -26,9 +25,9 @@ export interface Script {
   readonly keys: readonly string[];
   readonly args: readonly string[];
   /** The seed for the script's `math.random`. */
-  readonly seed?: number;
+  readonly seed: number;
   /** Called when the script uses a feature of Redis's Lua that this engine lacks. */
-  readonly reportGap?: (name: string) => void;
+  readonly reportGap: (name: string) => void;
 }
 
 export const sha1Of = (text: string): string => createHash("sha1").update(text, "latin1").digest("hex");
@@ -101,55 +100,51 @@ function engineOf({ surroundings: { lua } }: Redis): Lua {
  */
 function load(redis: Redis, text: string): string {
   flagsOf(text);
-  const error = engineOf(redis).compile?.({ text, sha: sha1Of(text) });
+  const error = engineOf(redis).compile({ text, sha: sha1Of(text) });
   if (error) throw new ErrorReply(error.message);
   return redis.scripts.load(text);
 }
 
-/** Creates the command EVAL or EVALSHA, or one of their read-only forms. */
-function evaluating(source: "text" | "sha", isReadOnly: boolean): ServerCommand {
-  const run: ServerCommand[1] = (redis, client, [named, keyCount, ...given]) => {
-    const count = parseInteger(keyCount);
-    if (count > given.length) throw new ErrorReply("ERR Number of keys can't be greater than number of args");
-    if (count < 0) throw new ErrorReply("ERR Number of keys can't be negative");
-    const sha = source === "text" ? load(redis, named!) : named!.toLowerCase();
-    const text = redis.scripts.find(sha);
-    if (text === undefined) throw new ErrorReply("NOSCRIPT No matching script. Please use EVAL.");
-    const mayWrite = flagsOf(text)?.every((flag) => flag !== "no-writes");
-    if (isReadOnly && mayWrite)
-      throw new ErrorReply("ERR Can not execute a script with write flag using *_ro command.");
-    const script: Script = {
-      text,
-      sha,
-      keys: given.slice(0, count),
-      args: given.slice(count),
-      seed: redis.random() * 2 ** 31,
-      reportGap: (name) => redis.surroundings.reportGap?.(name),
-    };
-    const { database } = client;
-    try {
-      return engineOf(redis).run(script, (command) => {
-        if (NOT_IN_SCRIPTS.test(command[0]!))
-          return new ErrorReply("ERR This Redis command is not allowed from script");
-        if ((isReadOnly || mayWrite === false) && WRITES.test(command[0]!))
-          return new ErrorReply("ERR Write commands are not allowed from read-only scripts.");
-        return redis.runNow(client, [...command]);
-      });
-    } finally {
-      client.database = database;
-    }
+/** Implements EVAL, EVALSHA and their read-only forms. */
+function evaluate({ redis, client, args }: CommandCall, source: "text" | "sha", isReadOnly: boolean): Reply {
+  const [named, keyCount, ...given] = args;
+  const count = parseInteger(keyCount);
+  if (count > given.length) throw new ErrorReply("ERR Number of keys can't be greater than number of args");
+  if (count < 0) throw new ErrorReply("ERR Number of keys can't be negative");
+  const sha = source === "text" ? load(redis, named!) : named!.toLowerCase();
+  const text = redis.scripts.find(sha);
+  if (text === undefined) throw new ErrorReply("NOSCRIPT No matching script. Please use EVAL.");
+  const mayWrite = flagsOf(text)?.every((flag) => flag !== "no-writes");
+  if (isReadOnly && mayWrite) throw new ErrorReply("ERR Can not execute a script with write flag using *_ro command.");
+  const script: Script = {
+    text,
+    sha,
+    keys: given.slice(0, count),
+    args: given.slice(count),
+    seed: redis.random() * 2 ** 31,
+    reportGap: (name) => redis.surroundings.reportGap(name),
   };
-  return [-2, run];
+  const { database } = client;
+  try {
+    return engineOf(redis).run(script, (command) => {
+      if (NOT_IN_SCRIPTS.test(command[0]!)) return new ErrorReply("ERR This Redis command is not allowed from script");
+      if ((isReadOnly || mayWrite === false) && WRITES.test(command[0]!))
+        return new ErrorReply("ERR Write commands are not allowed from read-only scripts.");
+      return redis.runNow(client, [...command]);
+    });
+  } finally {
+    client.database = database;
+  }
 }
 
-export const SCRIPT_COMMANDS: Readonly<Record<string, ServerCommand>> = {
-  EVAL: evaluating("text", false),
-  EVAL_RO: evaluating("text", true),
-  EVALSHA: evaluating("sha", false),
-  EVALSHA_RO: evaluating("sha", true),
+export const SCRIPT_COMMANDS: Commands = {
+  EVAL: [-2, (call) => evaluate(call, "text", false)],
+  EVAL_RO: [-2, (call) => evaluate(call, "text", true)],
+  EVALSHA: [-2, (call) => evaluate(call, "sha", false)],
+  EVALSHA_RO: [-2, (call) => evaluate(call, "sha", true)],
   SCRIPT: [
     -1,
-    (redis, _client, [action, ...args]) => {
+    ({ redis, args: [action, ...args] }) => {
       switch (action!.toUpperCase()) {
         case "LOAD":
           if (args.length !== 1) throw new ErrorReply("ERR wrong number of arguments for 'script|load' command");

@@ -4,7 +4,7 @@ import { createServer } from "node:net";
 import process from "node:process";
 import { setClientLimits } from "../service-socket.ts";
 import { Client } from "./client.ts";
-import { Redis } from "./redis.ts";
+import { type CommandBatch, Redis } from "./redis.ts";
 import { parseCommands } from "./reply.ts";
 import type { Lua } from "./scripts.ts";
 
@@ -19,9 +19,7 @@ const before = hadLog ? readFileSync(LOG, "latin1") : "";
 const log = appendfsync === undefined ? null : openSync(LOG, "a");
 let isSyncDue = false;
 
-type Entry = Parameters<Redis["replay"]>[0];
-
-function keep(entry: Entry): void {
+function keep(entry: CommandBatch): void {
   if (log === null) return;
   writeSync(log, `${JSON.stringify(entry)}\n`, null, "latin1");
   if (appendfsync === "always") fsyncSync(log);

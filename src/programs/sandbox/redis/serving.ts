@@ -1,22 +1,12 @@
 // Commands on the connection and the server, and transactions.
-import { BlockedCommand, parseInteger, SYNTAX_ERROR } from "./call.ts";
+import { BlockedCommand, type CommandCall, type Commands, parseInteger, replyingOk } from "./call.ts";
 import type { Client } from "./client.ts";
 import { unknownSubcommand } from "./gaps.ts";
-import type { Redis } from "./redis.ts";
 import { ErrorReply, MapReply, NULL_ARRAY, OK, type Reply, Status } from "./reply.ts";
 import { configure } from "./settings.ts";
 import { VERSION } from "./version.ts";
 
-/**
- * The arity of a server command, and its implementation. The implementation returns undefined if it has already sent
- * its reply.
- */
-export type ServerCommand = readonly [
-  arity: number,
-  run: (redis: Redis, client: Client, args: readonly string[]) => Reply | BlockedCommand | undefined,
-];
-
-function hello(_redis: Redis, client: Client, args: readonly string[]): Reply {
+function hello({ client, args }: CommandCall): Reply {
   if (args.length > 0) {
     if (!/^[23]$/.test(args[0]!)) throw new ErrorReply("NOPROTO unsupported protocol version");
     client.version = Number(args[0]) as 2 | 3;
@@ -34,7 +24,7 @@ function hello(_redis: Redis, client: Client, args: readonly string[]): Reply {
   ]);
 }
 
-function execute(redis: Redis, client: Client): Reply {
+function execute({ redis, client }: CommandCall): Reply {
   const { queue, isSpoiled } = client;
   if (queue === null) throw new ErrorReply("ERR EXEC without MULTI");
   // A watched key may have expired since.
@@ -47,7 +37,7 @@ function execute(redis: Redis, client: Client): Reply {
   return queue.map((command) => redis.runNow(client, command));
 }
 
-function aboutClient(redis: Redis, client: Client, [action = "", value = ""]: readonly string[]): Reply {
+function aboutClient({ redis, client, args: [action = "", value = ""] }: CommandCall): Reply {
   const line = ({ id, name, database }: Client) => `id=${id} name=${name} db=${database}`;
   switch (action.toUpperCase()) {
     case "ID":
@@ -73,7 +63,7 @@ function aboutClient(redis: Redis, client: Client, [action = "", value = ""]: re
   }
 }
 
-function info(redis: Redis): string {
+function info({ redis }: CommandCall): string {
   const databases = redis.stores.flatMap((store, i) => {
     const keys = store.keys();
     const expiring = keys.filter((key) => store.find(key)!.expiresAt !== null);
@@ -104,27 +94,27 @@ function info(redis: Redis): string {
 }
 
 /** Implements WAIT. There are no replicas, so a client that asks for any blocks until its timeout. */
-function waitForReplicas([replicas, timeout]: readonly string[]): Reply | BlockedCommand {
+function waitForReplicas({ args: [replicas, timeout] }: CommandCall): Reply | BlockedCommand {
   const timeoutMs = parseInteger(timeout, "ERR timeout is not an integer or out of range");
   if (timeoutMs < 0) throw new ErrorReply("ERR timeout is negative");
   return parseInteger(replicas) <= 0 ? 0 : new BlockedCommand([], timeoutMs, () => null, 0);
 }
 
-export const SERVER_COMMANDS: Readonly<Record<string, ServerCommand>> = {
+export const SERVER_COMMANDS: Commands = {
   PING: [
     -0,
-    (_redis, client, args) => {
+    ({ client, args }) => {
       if (args.length > 1) throw new ErrorReply("ERR wrong number of arguments for 'ping' command");
       if (client.version === 2 && client.isSubscribed) return ["pong", args[0] ?? ""];
       return args[0] ?? new Status("PONG");
     },
   ],
-  ECHO: [1, (_redis, _client, [text]) => text!],
+  ECHO: [1, ({ args }) => args[0]!],
   AUTH: [-1, () => OK],
   HELLO: [-0, hello],
   SELECT: [
     1,
-    (redis, client, [index]) => {
+    ({ redis, client, args: [index] }) => {
       const database = parseInteger(index);
       if (redis.stores[database] === undefined) throw new ErrorReply("ERR DB index is out of range");
       client.database = database;
@@ -133,7 +123,7 @@ export const SERVER_COMMANDS: Readonly<Record<string, ServerCommand>> = {
   ],
   RESET: [
     0,
-    (_redis, client) => {
+    ({ client }) => {
       client.endTransaction();
       client.channels.clear();
       client.patterns.clear();
@@ -145,21 +135,13 @@ export const SERVER_COMMANDS: Readonly<Record<string, ServerCommand>> = {
   QUIT: [-0, () => OK],
   CLIENT: [-1, aboutClient],
   ROLE: [0, () => ["master", 0, []]],
-  CONFIG: [-1, (redis, _client, args) => configure(redis.settings, args)],
-  INFO: [-0, (redis) => info(redis)],
-  TIME: [0, (redis) => [String(Math.floor(redis.now / 1000)), String((redis.now % 1000) * 1000)]],
-  WAIT: [2, (_redis, _client, args) => waitForReplicas(args)],
-  FLUSHALL: [
-    -0,
-    (redis, _client, args) => {
-      if (args.length > 1 || !/^(|A?SYNC)$/i.test(args[0] ?? "")) throw new ErrorReply(SYNTAX_ERROR);
-      for (const store of redis.stores) store.clear();
-      return OK;
-    },
-  ],
+  CONFIG: [-1, ({ redis, args }) => configure(redis.settings, args)],
+  INFO: [-0, info],
+  TIME: [0, ({ now }) => [String(Math.floor(now / 1000)), String((now % 1000) * 1000)]],
+  WAIT: [2, waitForReplicas],
   MULTI: [
     0,
-    (_redis, client) => {
+    ({ client }) => {
       if (client.queue !== null) throw new ErrorReply("ERR MULTI calls can not be nested");
       client.queue = [];
       return OK;
@@ -168,7 +150,7 @@ export const SERVER_COMMANDS: Readonly<Record<string, ServerCommand>> = {
   EXEC: [0, execute],
   DISCARD: [
     0,
-    (_redis, client) => {
+    ({ client }) => {
       if (client.queue === null) throw new ErrorReply("ERR DISCARD without MULTI");
       client.endTransaction();
       return OK;
@@ -176,20 +158,14 @@ export const SERVER_COMMANDS: Readonly<Record<string, ServerCommand>> = {
   ],
   WATCH: [
     -1,
-    (redis, client, keys) => {
+    ({ client, store, args: keys }) => {
       if (client.queue !== null) throw new ErrorReply("ERR WATCH inside MULTI is not allowed");
       for (const key of keys) {
-        redis.stores[client.database]!.find(key);
+        store.find(key);
         client.watched.add(`${client.database} ${key}`);
       }
       return OK;
     },
   ],
-  UNWATCH: [
-    0,
-    (_redis, client) => {
-      client.forget();
-      return OK;
-    },
-  ],
+  UNWATCH: [0, replyingOk(({ client }) => client.forget())],
 };

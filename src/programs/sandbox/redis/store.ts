@@ -26,7 +26,7 @@ export class Keyspace {
   readonly #onExpiry: (ms: number) => void;
 
   /** @param onExpiry called with the time to live, in milliseconds, whenever a key gets a new expiry */
-  constructor(now: () => number, onChange: (key: string) => void, onExpiry: (ms: number) => void = () => {}) {
+  constructor(now: () => number, onChange: (key: string) => void, onExpiry: (ms: number) => void) {
     this.#onExpiry = onExpiry;
     this.#now = now;
     this.#onChange = onChange;

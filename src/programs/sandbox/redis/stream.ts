@@ -15,7 +15,7 @@ export interface StreamEntry {
    * The block that holds this entry. Redis stores entries in blocks of up to 100, and trimming with `~` removes only
    * whole blocks.
    */
-  readonly block?: Block;
+  readonly block: Block;
 }
 /** A stream entry that a consumer has received and not yet acknowledged. */
 export interface PendingEntry {
@@ -91,6 +91,10 @@ export class Stream {
     const [, ms] = /^(\d+)-\*$/.exec(id) ?? [];
     const given = parseStreamId(ms ?? (/^[-+]$/.test(id) ? "" : id), 0);
     return ms !== undefined && given[0] === lastMs ? [lastMs, lastSequence + 1] : given;
+  }
+
+  find(wanted: StreamId): StreamEntry | undefined {
+    return this.items.find(({ id }) => compareIds(id, wanted) === 0);
   }
 
   between(from: StreamId, to: StreamId): readonly StreamEntry[] {

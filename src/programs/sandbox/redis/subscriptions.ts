@@ -1,9 +1,8 @@
-import { matchesGlob } from "./call.ts";
+import { type CommandCall, type Commands, matchesGlob } from "./call.ts";
 import type { Client } from "./client.ts";
 import { unknownSubcommand } from "./gaps.ts";
 import type { Redis } from "./redis.ts";
 import { encodeReply, type Reply } from "./reply.ts";
-import type { ServerCommand } from "./serving.ts";
 
 /**
  * Sends a pub/sub message to a client. Protocol version 3 (RESP3) marks it as a push, because it answers no request.
@@ -15,32 +14,20 @@ function push(client: Client, message: readonly Reply[]): void {
 
 const count = ({ channels, patterns }: Client) => channels.size + patterns.size;
 
-function subscribe(kind: string, setOf: (client: Client) => Set<string>): ServerCommand {
-  return [
-    -1,
-    (_redis, client, names) => {
-      for (const name of names) {
-        setOf(client).add(name);
-        push(client, [kind, name, count(client)]);
-      }
-      return undefined;
-    },
-  ];
+function subscribe({ client, args }: CommandCall, kind: string, names: Set<string>): undefined {
+  for (const name of args) {
+    names.add(name);
+    push(client, [kind, name, count(client)]);
+  }
 }
 
-function unsubscribe(kind: string, setOf: (client: Client) => Set<string>): ServerCommand {
-  return [
-    -0,
-    (_redis, client, names) => {
-      const given = names.length > 0 ? names : [...setOf(client)];
-      if (given.length === 0) push(client, [kind, null, count(client)]);
-      for (const name of given) {
-        setOf(client).delete(name);
-        push(client, [kind, name, count(client)]);
-      }
-      return undefined;
-    },
-  ];
+function unsubscribe({ client, args }: CommandCall, kind: string, names: Set<string>): undefined {
+  const given = args.length > 0 ? args : [...names];
+  if (given.length === 0) push(client, [kind, null, count(client)]);
+  for (const name of given) {
+    names.delete(name);
+    push(client, [kind, name, count(client)]);
+  }
 }
 
 function publish(redis: Redis, channel: string, message: string): number {
@@ -59,7 +46,7 @@ function publish(redis: Redis, channel: string, message: string): number {
   return heard;
 }
 
-function about(redis: Redis, [action = "", ...names]: readonly string[]): Reply {
+function about({ redis, args: [action = "", ...names] }: CommandCall): Reply {
   const clients = [...redis.clients];
   const all = [...new Set(clients.flatMap(({ channels }) => [...channels]))];
   if (/^channels$/i.test(action)) return names[0] === undefined ? all : all.filter(matchesGlob(names[0]));
@@ -69,11 +56,11 @@ function about(redis: Redis, [action = "", ...names]: readonly string[]): Reply 
   throw unknownSubcommand("PUBSUB", action);
 }
 
-export const PUBSUB_COMMANDS: Readonly<Record<string, ServerCommand>> = {
-  SUBSCRIBE: subscribe("subscribe", ({ channels }) => channels),
-  PSUBSCRIBE: subscribe("psubscribe", ({ patterns }) => patterns),
-  UNSUBSCRIBE: unsubscribe("unsubscribe", ({ channels }) => channels),
-  PUNSUBSCRIBE: unsubscribe("punsubscribe", ({ patterns }) => patterns),
-  PUBLISH: [2, (redis, _client, [channel, message]) => publish(redis, channel!, message!)],
-  PUBSUB: [-1, (redis, _client, args) => about(redis, args)],
+export const PUBSUB_COMMANDS: Commands = {
+  SUBSCRIBE: [-1, (call) => subscribe(call, "subscribe", call.client.channels)],
+  PSUBSCRIBE: [-1, (call) => subscribe(call, "psubscribe", call.client.patterns)],
+  UNSUBSCRIBE: [-0, (call) => unsubscribe(call, "unsubscribe", call.client.channels)],
+  PUNSUBSCRIBE: [-0, (call) => unsubscribe(call, "punsubscribe", call.client.patterns)],
+  PUBLISH: [2, ({ redis, args: [channel, message] }) => publish(redis, channel!, message!)],
+  PUBSUB: [-1, about],
 };

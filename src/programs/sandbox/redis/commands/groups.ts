@@ -33,12 +33,9 @@ export function parseRangeBound(text: string, isStart: boolean): StreamId {
   return sequence === 0 ? [ms - 1, LAST_SEQUENCE] : [ms, sequence - 1];
 }
 
-const NO_GROUP = (key: string, group: string, command = "") =>
-  new ErrorReply(`NOGROUP No such key '${key}' or consumer group '${group}'${command}`);
-
 export function groupOf(call: CommandCall, key: string, name: string, command = ""): ConsumerGroup {
   const group = readStreams(call, key)?.groups.get(name);
-  if (group === undefined) throw NO_GROUP(key, name, command);
+  if (group === undefined) throw new ErrorReply(`NOGROUP No such key '${key}' or consumer group '${name}'${command}`);
   return group;
 }
 
@@ -68,7 +65,7 @@ export function readAsGroup(
       .filter(({ id }) => compareIds(id, start) > 0)
       .slice(0, count)
       .map((entry) => {
-        const item = stream.items.find(({ id }) => compareIds(id, entry.id) === 0);
+        const item = stream.find(entry.id);
         if (item === undefined) return [textOfId(entry.id), NULL_ARRAY];
         Object.assign(entry, { deliveredAt: call.now, deliveries: entry.deliveries + 1 });
         call.store.changed(key);
@@ -134,9 +131,8 @@ function pending(call: CommandCall): Reply {
   const all = inOrder(group);
   if (rest.length === 0) {
     if (all.length === 0) return [0, null, null, NULL_ARRAY];
-    const counts = new Map<string, number>();
-    for (const { consumer } of all) counts.set(consumer, (counts.get(consumer) ?? 0) + 1);
-    const consumers = byName(counts).map(([consumer, count]) => [consumer, String(count)]);
+    const byConsumer = Map.groupBy(all, ({ consumer }) => consumer);
+    const consumers = byName(byConsumer).map(([consumer, own]) => [consumer, String(own.length)]);
     return [all.length, textOfId(all[0]!.id), textOfId(all.at(-1)!.id), consumers];
   }
   const idle = rest[0]!.toUpperCase() === "IDLE" ? parseInteger(rest.splice(0, 2)[1]) : 0;
@@ -165,7 +161,7 @@ function claim(
   const stream = readStreams(call, call.args[0]!)!;
   const group = groupOf(call, call.args[0]!, call.args[1]!);
   const items = claimed.flatMap((one) => {
-    const item = stream.items.find(({ id }) => compareIds(id, one.id) === 0);
+    const item = stream.find(one.id);
     if (item === undefined) {
       group.pending.delete(textOfId(one.id));
       return [];
@@ -184,10 +180,12 @@ function claim(
  */
 function isDue(call: CommandCall, minimum: string): (one: PendingEntry) => boolean {
   const idleMs = parseInteger(minimum);
-  call.onIdleTime?.(idleMs);
-  const { items } = readStreams(call, call.args[0]!)!;
-  return (one) => call.now - one.deliveredAt >= idleMs || !items.some(({ id }) => compareIds(id, one.id) === 0);
+  call.redis.surroundings.reportDuration?.(idleMs, "an idle time in Redis");
+  const stream = readStreams(call, call.args[0]!)!;
+  return (one) => call.now - one.deliveredAt >= idleMs || stream.find(one.id) === undefined;
 }
+
+type ClaimArguments = [key: string, group: string, consumer: string, minimum: string, first: string, ...string[]];
 
 export const GROUP_COMMANDS: Commands = {
   XGROUP: [-3, groups],
@@ -205,7 +203,7 @@ export const GROUP_COMMANDS: Commands = {
   XCLAIM: [
     -5,
     (call) => {
-      const [key, name, consumer, minimum, ...rest] = call.args as [string, string, string, string, ...string[]];
+      const [key, name, consumer, minimum, ...rest] = call.args as ClaimArguments;
       const group = groupOf(call, key, name);
       const ids = rest.filter((one) => /^\d+(-\d+)?$/.test(one));
       const justIds = parseOptions(
@@ -219,14 +217,7 @@ export const GROUP_COMMANDS: Commands = {
   XAUTOCLAIM: [
     -5,
     (call) => {
-      const [key, name, consumer, minimum, start, ...rest] = call.args as [
-        string,
-        string,
-        string,
-        string,
-        string,
-        ...string[],
-      ];
+      const [key, name, consumer, minimum, start, ...rest] = call.args as ClaimArguments;
       const given = parseOptions(rest, { COUNT: 1, JUSTID: 0 });
       const from = parseRangeBound(start, true);
       const count = parseAtLeast(1, given.get("COUNT")?.[0] ?? "100", "ERR COUNT must be > 0");
@@ -238,7 +229,7 @@ export const GROUP_COMMANDS: Commands = {
         .filter(isDue(call, minimum))
         .slice(0, count);
       const next = all[some.length === count ? all.indexOf(some.at(-1)!) + 1 : count * 10];
-      const gone = some.filter((one) => !stream.items.some(({ id }) => compareIds(id, one.id) === 0));
+      const gone = some.filter((one) => stream.find(one.id) === undefined);
       const items = claim(call, some, consumer, given.has("JUSTID"));
       return [next === undefined ? "0-0" : textOfId(next.id), items, gone.map(({ id }) => textOfId(id))];
     },

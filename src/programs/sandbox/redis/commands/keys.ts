@@ -9,6 +9,7 @@ import {
 } from "../call.ts";
 import { ErrorReply, OK, type Reply, Status } from "../reply.ts";
 import { scan } from "../scan.ts";
+import type { Keyspace } from "../store.ts";
 import { Stream } from "../stream.ts";
 
 /** Implements EXPIRE, PEXPIRE, EXPIREAT and PEXPIREAT. */
@@ -63,6 +64,12 @@ function copy({ args, store }: CommandCall): Reply {
   return 1;
 }
 
+function flush(args: readonly string[], stores: readonly Keyspace[]): Reply {
+  if (args.length > 1 || !/^(|A?SYNC)$/i.test(args[0] ?? "")) throw new ErrorReply(SYNTAX_ERROR);
+  for (const store of stores) store.clear();
+  return OK;
+}
+
 const count = ({ args }: CommandCall, isCounted: (key: string) => boolean) => args.filter(isCounted).length;
 
 export const KEY_COMMANDS: Commands = {
@@ -110,12 +117,6 @@ export const KEY_COMMANDS: Commands = {
     },
   ],
   DBSIZE: [0, ({ store }) => store.keys().length],
-  FLUSHDB: [
-    -0,
-    ({ args, store }) => {
-      if (args.length > 1 || !/^(|A?SYNC)$/i.test(args[0] ?? "")) throw new ErrorReply(SYNTAX_ERROR);
-      store.clear();
-      return OK;
-    },
-  ],
+  FLUSHDB: [-0, ({ args, store }) => flush(args, [store])],
+  FLUSHALL: [-0, ({ args, redis }) => flush(args, redis.stores)],
 };

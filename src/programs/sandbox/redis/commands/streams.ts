@@ -9,7 +9,6 @@ import {
 } from "../call.ts";
 import { ErrorReply, ListedMap, NULL_ARRAY, type Reply } from "../reply.ts";
 import { compareIds, parseStreamId, Stream, type StreamEntry, type StreamId, textOfId, ZERO_ID } from "../stream.ts";
-
 import { entryReply, groupOf, parseRangeBound, readAsGroup, readStreams } from "./groups.ts";
 
 /**
@@ -33,7 +32,7 @@ function trimming(args: readonly string[]): { readonly taken: number; trim(strea
     taken: 2 + signs + (hasLimit ? 2 : 0),
     trim(stream) {
       const { items } = stream;
-      const isOld = ({ id, block }: StreamEntry) => compareIds(isApproximate ? block!.last : id, first!) < 0;
+      const isOld = ({ id, block }: StreamEntry) => compareIds(isApproximate ? block.last : id, first!) < 0;
       let over = length !== null ? items.length - length : items.filter(isOld).length;
       if (most > 0) over = Math.min(over, most);
       while (isApproximate && over > 0 && items[over]?.block === items[over - 1]!.block) over--;
@@ -122,12 +121,8 @@ function readMany(call: CommandCall, isGrouped: boolean): Reply | BlockedCommand
     return found.length === 0 ? null : new ListedMap(found);
   };
   if (!given.has("BLOCK")) return attempt() ?? NULL_ARRAY;
-  return new BlockedCommand(
-    keys,
-    parseAtLeast(0, given.get("BLOCK")![0], "ERR timeout is not an integer or out of range"),
-    attempt,
-    NULL_ARRAY,
-  );
+  const timeoutMs = parseAtLeast(0, given.get("BLOCK")![0], "ERR timeout is not an integer or out of range");
+  return new BlockedCommand(keys, timeoutMs, attempt, NULL_ARRAY);
 }
 
 export const STREAM_COMMANDS: Commands = {
