@@ -97,10 +97,7 @@ export function deployedProgram(simulation: ProgramSimulation): SuiteDefinition<
     platform: programPlatform(
       { chaosMs, settleMs },
       { deployed: nodes, ...(graceMs !== undefined && { graceMs }) },
-      [...jobs.keys()],
-      builtIn,
-      goPeers,
-      isQuiet,
+      { jobs: [...jobs.keys()], builtIn, goHosts: goPeers, isQuiet },
     ),
   };
 }

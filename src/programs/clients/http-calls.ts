@@ -7,6 +7,7 @@ import { printable, truncate } from "../../engine/narration/text.ts";
 import { addCount } from "../../engine/simulator/collections.ts";
 import type { ProcessView } from "../../engine/simulator/system.ts";
 import { OutputLog } from "../program-output.ts";
+import { parseJson } from "../sandbox/json.ts";
 import type { HttpAnswer, HttpRequest, HttpResponse, StreamControl } from "../sandbox/node/http.ts";
 import type { ProgramTypes } from "../sandbox/node/machine.ts";
 
@@ -80,7 +81,7 @@ export class HttpCallTracker extends CallTracker<ProgramTypes> {
   }
 
   #close(id: RequestId): void {
-    if (!this.#closedMs.has(id)) this.#closedMs.set(id, this.world.now / 1000);
+    this.#closedMs.getOrInsert(id, this.world.now / 1000);
   }
 
   override onCrash(process: Process): void {
@@ -285,12 +286,4 @@ export function responseOf(
 ): HttpResponse {
   const { status, code, body, headers = {} } = sent;
   return { status, ...(code !== undefined && { code }), ok: status < 400, headers, body, json: parseJson(body) };
-}
-
-export function parseJson(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
 }

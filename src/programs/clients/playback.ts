@@ -13,10 +13,11 @@ import type { SavedAnswer } from "../../engine/harness/suite/saved-inputs.ts";
 import type { Scenario } from "../../engine/harness/suite/scenario.ts";
 import type { AnySuite } from "../../engine/harness/suite/suite.ts";
 import { CALENDAR_START_MS } from "../sandbox/calendar.ts";
+import { parseJson } from "../sandbox/json.ts";
 import type { HttpHeaders, HttpRequest, StreamControl } from "../sandbox/node/http.ts";
 import type { ProgramTypes } from "../sandbox/node/machine.ts";
 import type { ClientBehaviour } from "./client.ts";
-import { type OpenStream, parseJson, responseOf } from "./http-calls.ts";
+import { type OpenStream, responseOf } from "./http-calls.ts";
 import { type ClientCalls, ClientRunner, type ClientWorld } from "./runner.ts";
 import { clientFunctionOf } from "./workload.ts";
 
@@ -167,17 +168,9 @@ class Playback implements ClientWorld, ClientCalls {
   }
 }
 
-function resultOf({
-  outcome,
-  error = "",
-  status,
-  code,
-  headers = {},
-  body = "",
-}: SavedAnswer): CallResult<ProgramTypes> {
+function resultOf(saved: SavedAnswer): CallResult<ProgramTypes> {
+  const { outcome, error = "", status, code, headers = {}, body = "" } = saved;
   if (status === undefined) return { outcome, error };
-  return {
-    outcome,
-    answer: responseOf({ status, ...(code !== undefined && { code }), headers: headers as HttpHeaders, body }),
-  };
+  const answer = responseOf({ status, ...(code !== undefined && { code }), headers: headers as HttpHeaders, body });
+  return { outcome, answer };
 }

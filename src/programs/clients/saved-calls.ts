@@ -5,8 +5,8 @@ import { digestOf } from "../../api/inputs/values.ts";
 import { samePlainData } from "../../engine/checkers/plain-data.ts";
 import type { SavedInputs } from "../../engine/harness/suite/saved-inputs.ts";
 import type { AnySuite } from "../../engine/harness/suite/suite.ts";
+import { parseJson } from "../sandbox/json.ts";
 import type { HttpRequest, ProgramTypes } from "../sandbox/node/machine.ts";
-import { parseJson } from "./http-calls.ts";
 import { editRequests, type RequestEdit } from "./runner.ts";
 
 type Call = ClientCall<ProgramTypes>;

@@ -2,7 +2,7 @@
 import { isObject } from "../../../models/kernel/index.ts";
 import { REFUSED } from "../../engine/harness/suite/client-tally.ts";
 import { showBuffers } from "../../engine/narration/text.ts";
-import { parseJson } from "../clients/http-calls.ts";
+import { parseJson } from "../sandbox/json.ts";
 import type { HttpAnswer, HttpRequest } from "../sandbox/node/http.ts";
 import type { ProgramTypes } from "../sandbox/node/machine.ts";
 

@@ -22,6 +22,10 @@ const WEIGHTS: Partial<Record<Fault["kind"], number>> = {
   reset: 3,
 };
 
+export function withFaults(actions: Actions, added: readonly Fault[], chaosMs: number): Actions {
+  return { ...actions, faults: inTimeOrder([...actions.faults, ...added], chaosMs) };
+}
+
 /** Adds a fault that is injected while a request, or the work that it has caused, is in progress. */
 export function withAimedFault(
   actions: Actions,
@@ -29,10 +33,7 @@ export function withAimedFault(
   requests: Requests,
   chaosMs: number,
 ): Arbitrary<Actions> {
-  return aimedFault(actions.workload, scope, requests, chaosMs).map((fault) => ({
-    ...actions,
-    faults: inTimeOrder([...actions.faults, fault], chaosMs),
-  }));
+  return aimedFault(actions.workload, scope, requests, chaosMs).map((fault) => withFaults(actions, [fault], chaosMs));
 }
 
 /**
@@ -47,10 +48,7 @@ export function withConnectionFaults(
   areOnlyFaults: boolean,
 ): Arbitrary<Actions> {
   const some = fc.array(aimedFault(actions.workload, scope, requests, chaosMs), { minLength: 1, maxLength: 3 });
-  return (areOnlyFaults ? some : fc.oneof(fc.constant([]), some)).map((faults) => ({
-    ...actions,
-    faults: inTimeOrder([...actions.faults, ...faults], chaosMs),
-  }));
+  return (areOnlyFaults ? some : fc.oneof(fc.constant([]), some)).map((faults) => withFaults(actions, faults, chaosMs));
 }
 
 /**

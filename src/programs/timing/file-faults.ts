@@ -1,10 +1,10 @@
 /** Aims faults at the file calls of programs. */
 import type { ProcessId } from "../../../models/kernel/index.ts";
 import { type FaultScope, singleFault } from "../../api/faults.ts";
-import { inTimeOrder, weighted } from "../../engine/generators/arbitrary.ts";
+import { weighted } from "../../engine/generators/arbitrary.ts";
 import { type Arbitrary, fc } from "../../engine/harness/suite/fast-check.ts";
 import type { Fault, FaultPointSpec } from "../../engine/simulator/faults.ts";
-import type { Actions } from "./aimed-faults.ts";
+import { type Actions, withFaults } from "./aimed-faults.ts";
 
 /** A distinct file call of a process in the fault-free run, such as `file sync /data/log`. */
 export interface FileCall {
@@ -59,7 +59,7 @@ export function withFileFaults(
     kinds.length === scope.kinds.length ? [8, { minLength: 2, maxLength: 6 }] : [1, { minLength: 1, maxLength: 3 }];
   return fc
     .oneof({ weight: 2, arbitrary: fc.constant([]) }, { weight, arbitrary: fc.array(episode, lengths) })
-    .map((episodes) => ({ ...actions, faults: inTimeOrder([...actions.faults, ...episodes.flat()], chaosMs) }));
+    .map((episodes) => withFaults(actions, episodes.flat(), chaosMs));
 }
 
 /** Lets a power failure tear writes, and sometimes spares the first calls, so that errors begin within a step. */

@@ -36,35 +36,32 @@ function remarkOnUnseen({ chaosMs }: GivenPhases): Remark {
   return remark("timers/unseen", "", advice);
 }
 
+interface Programs {
+  /** The processes that run the setup programs. */
+  readonly jobs: readonly ProcessId[];
+  /** seatrial's own databases, at whose file calls no fault is aimed. */
+  readonly builtIn: readonly ProcessId[];
+  readonly goHosts: readonly ProcessId[];
+  /** Whether the programs must recover without the help of probes. */
+  readonly isQuiet: boolean;
+}
+
 /**
  * Adapts the generated runs to the timing of the programs. Most runs are as short as those of a
  * state machine. The others have one fault that outlasts a long duration, such as a lease, and continue until timers of
  * that length have had their effect.
- *
- * @param jobs the processes that run the setup programs
- * @param builtIn seatrial's own databases, at whose file calls no fault is aimed
- * @param goHosts the processes that run Go programs
- * @param isQuiet whether the programs must recover without the help of probes
  */
 export function programPlatform(
   given: GivenPhases,
   deployment: Pick<FaultScope, "deployed" | "graceMs">,
-  jobs: readonly ProcessId[],
-  builtIn: readonly ProcessId[],
-  goHosts: readonly ProcessId[],
-  isQuiet: boolean,
+  programs: Programs,
 ): Platform<ProgramTypes> {
-  const observe = () => observePrograms(new TimingObserver(jobs), given, builtIn, goHosts, isQuiet);
+  const observe = () => observePrograms(given, programs);
   return { given, limits: PROGRAM_LIMITS, deployment, remarks: [remarkOnUnseen(given)], observe };
 }
 
-function observePrograms(
-  observer: TimingObserver,
-  given: GivenPhases,
-  builtIn: readonly ProcessId[],
-  goHosts: readonly ProcessId[],
-  isQuiet: boolean,
-): Observation<ProgramTypes> {
+function observePrograms(given: GivenPhases, { jobs, builtIn, goHosts, isQuiet }: Programs): Observation<ProgramTypes> {
+  const observer = new TimingObserver(jobs);
   const lastingHosts = () => observer.lastingHosts.filter((id) => !builtIn.includes(id));
   let expiries: ExpiryRuns | undefined;
   return {
@@ -104,14 +101,12 @@ function observePrograms(
             .chain((changed) => withGoroutinePauses(changed, scope, pausable, phases.chaosMs));
           return fc
             .noBias(fc.tuple(all, fc.boolean(), anyWaitMs(plan, long, runNumber), fc.boolean()))
-            .map(([changed, newProcessIds, observeMs, concurrentSyncs]) => {
-              return {
-                ...drawn,
-                ...changed,
-                phases: { ...phases, observeMs },
-                system: { ...(newProcessIds && { newProcessIds }), ...(concurrentSyncs && { concurrentSyncs }) },
-              };
-            });
+            .map(([changed, newProcessIds, observeMs, concurrentSyncs]) => ({
+              ...drawn,
+              ...changed,
+              phases: { ...phases, observeMs },
+              system: { ...(newProcessIds && { newProcessIds }), ...(concurrentSyncs && { concurrentSyncs }) },
+            }));
         });
       };
       const reshape =

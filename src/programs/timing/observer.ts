@@ -1,7 +1,6 @@
 import type { ProcessId } from "../../../models/kernel/index.ts";
 import type { Timing } from "../../api/generator/plan.ts";
-import type { TraceEntry } from "../../engine/simulator/trace.ts";
-import { noticeKindOf } from "../../engine/simulator/trace.ts";
+import { noticeKindOf, type TraceEntry } from "../../engine/simulator/trace.ts";
 import { isNetworkMessage, MESSAGE_GROUP } from "../messages/protocol.ts";
 import { type ProgramTypes, realmOfState } from "../sandbox/node/machine.ts";
 import type { Duration } from "../sandbox/node/realm/durations.ts";
@@ -116,31 +115,24 @@ export class TimingObserver {
     if (what.kind !== "effect") return;
     const { effect } = what;
     if (effect.kind === "persist" && effect.record.call !== undefined) this.#countCall(process.id, effect.record.call);
-    if (effect.kind === "send" && effect.message.kind === "connect" && effect.to !== process.id)
-      this.#hasConnections ||= !this.#jobs.includes(process.id);
-    if (
-      effect.kind === "send" &&
-      (this.#hasChannel ? isNetworkMessage(effect.message) : effect.message.kind === "data")
-    )
-      for (const request of this.#open.values()) if (request.host === process.id) request.writes++;
-    if (effect.kind === "send" && effect.message.kind === "data") {
-      this.#transfers.add(process.id, effect.to, effect.message, atUs);
-      const { connection, text: bytes = "" } = effect.message;
-      // Read only what is sent to a server (`side` is the receiver's side). A database's answers only repeat what it
-      // was told.
-      if (effect.message.side === "server")
-        this.#add(
-          this.#traffic.read(
-            `${process.id} ${connection}`,
-            bytes,
-            (atUs + (this.#skewsUs.get(process.id) ?? 0)) / 1000,
-          ),
-        );
-    }
+    if (effect.kind === "send") this.#noteMessage(process.id, effect.to, effect.message, atUs);
     const answered = effect.kind === "reply" && this.#open.get(effect.id);
     if (!answered) return;
     this.#open.delete(effect.id);
     this.#requests.push({ ms: (atUs - answered.atUs) / 1000, writes: answered.writes });
+  }
+
+  #noteMessage(from: ProcessId, to: ProcessId, message: ProgramTypes["message"], atUs: number): void {
+    const { kind, connection, side, text = "" } = message;
+    if (kind === "connect" && to !== from) this.#hasConnections ||= !this.#jobs.includes(from);
+    if (this.#hasChannel ? isNetworkMessage(message) : kind === "data")
+      for (const request of this.#open.values()) if (request.host === from) request.writes++;
+    if (kind !== "data") return;
+    this.#transfers.add(from, to, message, atUs);
+    const wallMs = (atUs + (this.#skewsUs.get(from) ?? 0)) / 1000;
+    // Read only what is sent to a server (`side` is the receiver's side). A database's answers only repeat what it
+    // was told.
+    if (side === "server") this.#add(this.#traffic.read(`${from} ${connection}`, text, wallMs));
   }
 
   /** Returns the rate of the steps in this last part of the fault phase. */

@@ -1,9 +1,11 @@
-// Converts the coverage of Go programs to the format used for all other files.
+// Collects the coverage of Go programs, and converts it to the format used for all other files.
 import { join } from "node:path";
 import type { FileCoverage } from "../../../engine/harness/results/code-coverage.ts";
-import { addHitSource, type FileHits } from "../../../instrumentation/counters.ts";
-import { preparedGoPrograms } from "../../sandbox/go/build/index.ts";
-import type { CountedFile } from "../../sandbox/go/build/instrument.ts";
+import { addHitSource, type FileHits, isCounting } from "../../../instrumentation/counters.ts";
+import { preparedGoPrograms } from "./build/index.ts";
+import type { CountedFile } from "./build/instrument.ts";
+import type { Calls } from "./wasm/instance.ts";
+import type { Memory } from "./wasm/memory.ts";
 
 /**
  * The coverage counts of the Go programs in this thread, by WebAssembly module and then by file id. They outlive the
@@ -17,18 +19,33 @@ let hits = new Map<string, Map<number, Float64Array>>();
 const layouts = new Map<string, ReadonlyMap<number, string>>();
 
 /**
- * Adds the coverage counters of one file to this thread's totals, and resets `counters` to zero.
- *
- * @param module the path of the program's WebAssembly module
+ * The coverage counters of a Go program. The initializer of each file registers the memory address of that file's
+ * counters.
  */
-export function addGoHits(module: string, file: number, counters: Uint32Array): void {
-  addHitSource(takeGoHits);
-  if (!hits.has(module)) hits.set(module, new Map());
-  const files = hits.get(module)!;
-  if (!files.has(file)) files.set(file, new Float64Array(counters.length));
-  const sums = files.get(file)!;
-  for (let i = 0; i < counters.length; i++) sums[i]! += counters[i]!;
-  counters.fill(0);
+export class Counters {
+  readonly #files: { readonly file: number; readonly at: number; readonly length: number }[] = [];
+  readonly calls: Calls = {
+    counters: (_memory, file: number, at: number, length: number) => void this.#files.push({ file, at, length }),
+  };
+
+  /**
+   * Moves the coverage hit counts from the program's memory to this thread's totals, because the program may be killed
+   * after any step.
+   *
+   * @param module the path of the program's WebAssembly module
+   */
+  collect(module: string, memory: Memory): void {
+    if (!isCounting() || this.#files.length === 0) return;
+    addHitSource(takeGoHits);
+    const files = hits.getOrInsertComputed(module, () => new Map());
+    for (const { file, at, length } of this.#files) {
+      const { buffer, byteOffset } = memory.bytes(at, 4 * length);
+      const counters = new Uint32Array(buffer, byteOffset, length);
+      const sums = files.getOrInsertComputed(file, () => new Float64Array(length));
+      for (let i = 0; i < length; i++) sums[i]! += counters[i]!;
+      counters.fill(0);
+    }
+  }
 }
 
 /**
@@ -39,12 +56,12 @@ function takeGoHits(pathOf: (file: string) => string): readonly FileHits[] {
   const taken = hits;
   hits = new Map();
   return [...taken].flatMap(([module, files]) => {
-    if (!layouts.has(module)) {
+    const byFile = layouts.getOrInsertComputed(module, () => {
       const { root, info } = preparedGoPrograms().find(({ program }) => program.file === module)!.program;
       const layoutOf = (file: CountedFile) => layoutOfGoFile(file, pathOf(join(root, file.path)));
-      layouts.set(module, new Map(info.counted.map((file) => [file.id, JSON.stringify(layoutOf(file))])));
-    }
-    return [...files].map(([id, counts]) => ({ layout: layouts.get(module)!.get(id)!, counts }));
+      return new Map(info.counted.map((file) => [file.id, JSON.stringify(layoutOf(file))]));
+    });
+    return [...files].map(([id, counts]) => ({ layout: byFile.get(id)!, counts }));
   });
 }
 

@@ -4,7 +4,7 @@ import { Watchdog } from "../../../os/watchdog.ts";
 import { type BootDisk, type ProgramConfig, type ProgramTypes, reportUnsupported } from "../node/machine.ts";
 import { findShipped, Project } from "../node/modules/project.ts";
 import type { Gap } from "../node/modules/withheld.ts";
-import { Counters } from "./imports/counters.ts";
+import { Counters } from "./coverage.ts";
 import { fileCalls } from "./imports/files.ts";
 import { processCalls, STOPPED } from "./imports/process.ts";
 import { streamCalls } from "./imports/streams.ts";
@@ -249,7 +249,7 @@ export class Execution implements Tenant {
   #newKernel(reading: ClockReading, disk: BootDisk): Kernel {
     const config = this.#config;
     const { root, files = {} } = config;
-    if (!projects.has(root)) projects.set(root, new Project(root));
+    const project = projects.getOrInsertComputed(root, () => new Project(root));
     const report = (gap: Gap) => {
       if (config.allowUnsupported?.includes(gap.name)) {
         this.#hasAllowedGap = true;
@@ -261,7 +261,7 @@ export class Execution implements Tenant {
       if (stack !== null) reportUnsupported(config, { kind: "gap", ...gap, host: config.id, stack });
     };
     const reportGap = (name: string) => report({ name });
-    const shippedFile = (path: string) => findShipped(files, projects.get(root)!, path, report);
+    const shippedFile = (path: string) => findShipped(files, project, path, report);
     const frames = () => this.#caller.frames();
     const onRequest = (method: string, path: string) => this.#observations?.onRequest?.(method, path, frames);
     const onBusyLoop = () => this.#observations?.addBusyLoop(frames());

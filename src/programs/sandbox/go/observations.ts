@@ -64,6 +64,5 @@ const byProcess = new WeakMap<ProgramConfig, Observations>();
 
 /** The config identifies the process, because each run has its own config objects. */
 export function observationsOf(config: ProgramConfig): Observations {
-  if (!byProcess.has(config)) byProcess.set(config, new Observations());
-  return byProcess.get(config)!;
+  return byProcess.getOrInsertComputed(config, () => new Observations());
 }

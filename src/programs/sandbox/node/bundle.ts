@@ -92,7 +92,5 @@ function projectOf(file: string): string {
 
 /** The modules and files of a program, which all of its processes in this thread share. */
 export function programOf(file: string, root: string): Program {
-  const key = `${root}\0${file}`;
-  if (!programs.has(key)) programs.set(key, new Program(file, root, instrumentedSource));
-  return programs.get(key)!;
+  return programs.getOrInsertComputed(`${root}\0${file}`, () => new Program(file, root, instrumentedSource));
 }

@@ -17,8 +17,7 @@ export class CodeLog {
 
   constructor(program: Program) {
     this.#program = program;
-    this.#places = placesOfTicks.get(program) ?? new Map();
-    placesOfTicks.set(program, this.#places);
+    this.#places = placesOfTicks.getOrInsertComputed(program, () => new Map());
   }
 
   /** @param tick the number of a function or loop that begins, or null for an output */

@@ -57,6 +57,5 @@ const byProcess = new WeakMap<object, DiskState>();
 
 /** The config identifies the process, because each run has its own config objects. */
 export function diskStateOf(config: object): DiskState {
-  if (!byProcess.has(config)) byProcess.set(config, new DiskState());
-  return byProcess.get(config)!;
+  return byProcess.getOrInsertComputed(config, () => new DiskState());
 }

@@ -19,7 +19,7 @@ import { parseExports, withoutListMarks } from "./exports.ts";
 import type { HttpAnswer, HttpRequest, HttpResponse, StreamControl, StreamStart } from "./http.ts";
 import { gapOfMissingPackage } from "./modules/missing-package.ts";
 import { NEEDS_COMPILER } from "./modules/node-rules.ts";
-import { ModuleFunctions } from "./modules/program.ts";
+import { ModuleFunctions, type Program } from "./modules/program.ts";
 import { findShipped } from "./modules/project.ts";
 import { type Gap, withheldGap } from "./modules/withheld.ts";
 import { HOST_SERVICES, nodeLibrary } from "./platform.ts";
@@ -153,7 +153,7 @@ export function firstUnsupportedCallOrStall(config: ProgramConfig): UnsupportedC
 
 /** Records an unsupported call or stall of a process, unless one is already recorded for that process. */
 export function reportUnsupported(config: ProgramConfig, what: UnsupportedCallOrStall): void {
-  if (!blockers.has(config)) blockers.set(config, what);
+  blockers.getOrInsert(config, what);
 }
 
 /** The contents of a process's disk at startup, and the number of times that its host has booted. */
@@ -225,6 +225,7 @@ export class Realm {
   readonly #context = vm.createContext(vm.constants.DONT_CONTEXTIFY, { microtaskMode: "afterEvaluate" });
   readonly #kernel: Kernel;
   readonly #config: ProgramConfig;
+  readonly #program: Program;
   readonly #watchdog: Watchdog<NodeJS.CallSite>;
   readonly #origins: CallOrigins | null;
   #exports: unknown;
@@ -236,24 +237,14 @@ export class Realm {
   #restJson = "";
 
   constructor(config: ProgramConfig, seed: number, pid = 1) {
-    const {
-      id,
-      program: file,
-      root,
-      args = [],
-      peers,
-      env,
-      services = {},
-      files = {},
-      seed: seedOfRun,
-      resident,
-    } = config;
+    const { id, args = [], peers, env, services = {}, files = {}, resident } = config;
     const evaluate = <T>(script: vm.Script): T => script.runInContext(this.#context);
     const library = evaluate<Host["library"]>(nodeLibrary());
-    const program = programOf(file, root);
+    const program = programOf(config.program, config.root);
     const functions = new ModuleFunctions(program, this.#context);
-    const watchdog = new Watchdog(file, captureCallSites, config.stepLimitMs);
+    const watchdog = new Watchdog(config.program, captureCallSites, config.stepLimitMs);
     this.#config = config;
+    this.#program = program;
     this.#watchdog = watchdog;
     const onRequest = requestListeners.get(config);
     const origins = onRequest === undefined ? null : new CallOrigins(program);
@@ -279,10 +270,10 @@ export class Realm {
       main: program.main,
       pid,
       variations: config.variations ?? {},
-      timerSlackMs: seedOfRun % 4 === 0 ? 16 : 1,
+      timerSlackMs: config.seed % 4 === 0 ? 16 : 1,
       drain: () => void evaluate(DRAIN),
       shippedFile: (path) => findShipped(files, program.project, path, reportGap),
-      diskMonitor: diskStateOf(config).monitor(() => watchdog.without(() => callerLine(file, root))),
+      diskMonitor: diskStateOf(config).monitor(() => watchdog.without(() => callerLine(program))),
       resolveModule(request, from, kind) {
         const found = program.resolve(request, from, kind);
         const withheld = found === null ? program.project.withheldModule(request, from) : null;
@@ -297,8 +288,8 @@ export class Realm {
       },
       functionOf: (module) => functions.functionOf(module) as Callback,
       callAddon: (from, ...call) => watchdog.without(() => callAddon(program.realFile(from), ...call)),
-      locateFrame: (script, line, column) => locateStackLine(file, root, script, line, column),
-      listCallSites: () => listCallSites(file, root),
+      locateFrame: (script, line, column) => locateStackLine(program, script, line, column),
+      listCallSites: () => listCallSites(program),
       origins,
       onRequest: origins && ((method, path) => onRequest!(method, path, origins.current())),
       pollTicks: POLL_TICKS,
@@ -343,7 +334,7 @@ export class Realm {
   /** Starts to record which of the program's own functions run. Later starts of the process record their start-up too. */
   logCode(): CodeLog {
     if (this.#log !== undefined) return this.#log;
-    const log = new CodeLog(programOf(this.#config.program, this.#config.root));
+    const log = new CodeLog(this.#program);
     this.#log = log;
     logged.add(this.#config);
     this.#kernel.watchCode((tick) => log.add(tick));
@@ -387,7 +378,7 @@ export class Realm {
   #report(what: ({ kind: "gap" } & Gap) | { kind: "stall" | "busyWait" }, sites: readonly NodeJS.CallSite[]) {
     const config = this.#config;
     if (blockers.has(config)) return;
-    blockers.set(config, { ...what, host: config.id, stack: describeFrames(config.program, config.root, sites) });
+    blockers.set(config, { ...what, host: config.id, stack: describeFrames(this.#program, sites) });
   }
 
   /**

@@ -223,8 +223,7 @@ function compileWasm(bytes: ArrayBuffer | ArrayBufferView): unknown {
   const view = viewOf(bytes);
   const key = crypto.createHash("sha1").update(view).digest("hex");
   const { Module } = Reflect.get(globalThis, "WebAssembly") as { Module: new (bytes: Uint8Array) => unknown };
-  if (!wasm.has(key)) wasm.set(key, new Module(view));
-  return structuredClone(wasm.get(key));
+  return structuredClone(wasm.getOrInsertComputed(key, () => new Module(view)));
 }
 
 const { constants: ofOs, ...restOfOs } = os;

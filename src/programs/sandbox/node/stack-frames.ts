@@ -1,25 +1,15 @@
 import type { Frame } from "../../../engine/narration/frames.ts";
 import { COUNTERS_GETTER } from "../../../instrumentation/counters.ts";
-import { programOf } from "./bundle.ts";
 import type { Program } from "./modules/program.ts";
 import { LIBRARY_FILE, placeInLibrary } from "./platform.ts";
 
 /**
  * Maps a stack frame to its position in the user's source files, or returns null if the frame is not in the program.
  * This gives a program the same stack traces in every directory and on every machine.
- *
- * @param program the program's main file
- * @param root the project directory, which the program sees as `/app`
  */
-export function locateStackLine(
-  program: string,
-  root: string,
-  file: string,
-  line: number,
-  column: number,
-): string | null {
+export function locateStackLine(program: Program, file: string, line: number, column: number): string | null {
   if (file === LIBRARY_FILE) return `${placeInLibrary(line)}:${column}`;
-  return programOf(program, root).locate(file, line, column);
+  return program.locate(file, line, column);
 }
 
 const FRAMES_MAX = 200;
@@ -42,21 +32,17 @@ export function captureCallSites(): readonly NodeJS.CallSite[] {
 }
 
 /** Returns the frames of the current stack that are in a program's files and packages, as `util.getCallSites` does. */
-export function listCallSites(program: string, root: string): readonly object[] {
+export function listCallSites(program: Program): readonly object[] {
   return captureCallSites().flatMap((site) => {
-    const [, scriptName, line, column] = /^(.*):(\d+):(\d+)$/.exec(placeOf(site, program, root) ?? "") ?? [];
+    const [, scriptName, line, column] = /^(.*):(\d+):(\d+)$/.exec(placeOf(site, program) ?? "") ?? [];
     if (scriptName === undefined) return [];
     const functionName = site.getFunctionName() ?? "";
     return { functionName, scriptName, lineNumber: Number(line), columnNumber: Number(column), column: Number(column) };
   });
 }
 
-function placeOf(site: NodeJS.CallSite, program: string, root: string): string | null {
-  return programOf(program, root).locate(
-    site.getFileName() ?? "",
-    site.getLineNumber() ?? 1,
-    site.getColumnNumber() ?? 1,
-  );
+function placeOf(site: NodeJS.CallSite, program: Program): string | null {
+  return program.locate(site.getFileName() ?? "", site.getLineNumber() ?? 1, site.getColumnNumber() ?? 1);
 }
 
 /** Returns the line of a frame in the program's own files, or null for a frame of a package or of Node. */
@@ -68,9 +54,9 @@ export function ownFrameOf(program: Program, site: NodeJS.CallSite): Frame | nul
 }
 
 /** The frames that are in a program's own files and packages: `waitForReady (/app/node.js:4:11)`. */
-export function describeFrames(program: string, root: string, sites: readonly NodeJS.CallSite[]): readonly string[] {
+export function describeFrames(program: Program, sites: readonly NodeJS.CallSite[]): readonly string[] {
   const frames = sites.flatMap((site) => {
-    const place = placeOf(site, program, root);
+    const place = placeOf(site, program);
     const name = site.getFunctionName();
     return place === null ? [] : [name ? `${name} (${place})` : place];
   });
@@ -82,11 +68,11 @@ export function describeFrames(program: string, root: string, sites: readonly No
  * Returns `file:line` of the innermost frame of the current stack that is in a program's files or packages. A package
  * may only wrap `fs`, so its caller is named too.
  */
-export function callerLine(program: string, root: string): string | undefined {
+export function callerLine(program: Program): string | undefined {
   const packageOf = (place: string) => /.*node_modules\/(@[^/]+\/)?[^/]+/.exec(place)?.[0];
   let inner: string | undefined;
   for (const site of captureCallSites()) {
-    const place = placeOf(site, program, root)?.replace(/^\/app\/|:\d+$/g, "");
+    const place = placeOf(site, program)?.replace(/^\/app\/|:\d+$/g, "");
     if (place === undefined) continue;
     inner ??= place;
     if (packageOf(place) !== packageOf(inner)) return `${inner} (called from ${place})`;

@@ -30,13 +30,9 @@ export function withoutWarnings<T>(act: () => T): T {
  * Node's globals beyond JavaScript's own. They are listed, because a test runner adds others to `globalThis`, and a
  * program must see the same ones wherever it runs.
  */
-const GLOBALS = [
-  ..."CloseEvent Crypto CryptoKey ErrorEvent EventSource MessageEvent Navigator Performance PerformanceEntry".split(
-    " ",
-  ),
-  ..."PerformanceMark PerformanceMeasure PerformanceObserver PerformanceObserverEntryList".split(" "),
-  ..."PerformanceResourceTiming Storage SubtleCrypto navigator sessionStorage".split(" "),
-];
+const GLOBALS = `CloseEvent Crypto CryptoKey ErrorEvent EventSource MessageEvent Navigator Performance PerformanceEntry
+  PerformanceMark PerformanceMeasure PerformanceObserver PerformanceObserverEntryList PerformanceResourceTiming Storage
+  SubtleCrypto navigator sessionStorage`.split(/\s+/);
 
 /**
  * The members of Node's `process` object for which a simulated process gets stand-ins if it lacks them. They are listed
@@ -55,8 +51,7 @@ const known = new Map<string, ReadonlyMap<string, ApiMember>>();
  * @param name a built-in module, `globalThis`, `performance` or `crypto.subtle`
  */
 export function apiMembersOf(name: string): ReadonlyMap<string, ApiMember> {
-  if (!known.has(name)) known.set(name, new Map(withoutWarnings(() => listMembers(name))));
-  return known.get(name)!;
+  return known.getOrInsertComputed(name, () => new Map(withoutWarnings(() => listMembers(name))));
 }
 
 function listMembers(name: string): readonly (readonly [string, ApiMember])[] {

@@ -263,7 +263,7 @@ class EmbeddedServer {
       const set = this.#query("SELECT name, current_setting(name) AS value FROM pg_settings WHERE source = 'session'");
       const timeouts = Object.entries(timeoutsIn(this.#send(SHOW_TIMEOUTS))).filter(([, value]) => value !== "0");
       connection.keepSettings([
-        ...rowsOf(joinMessages(set)).map(({ name, value }) => [String(name), String(value)] as const),
+        ...rowsOf(set).map(({ name, value }) => [String(name), String(value)] as const),
         ...timeouts.map(([name, value]) => [TIMEOUT_PREFIX + name, value] as const),
       ]);
       this.#applied = null;
@@ -342,12 +342,12 @@ class EmbeddedServer {
     this.#snapshot = this.#rowsOf(SNAPSHOT_QUERY);
     const answer = this.#query(this.#probe);
     const error = errorIn(answer);
-    if (error === null) this.#observers.onProbe(rowsOf(joinMessages(answer)));
+    if (error === null) this.#observers.onProbe(rowsOf(answer));
     else this.#observers.onProbe([], error.M ?? "");
   }
 
   #rowsOf(sql: string): Rows {
-    return rowsOf(joinMessages(this.#query(sql)));
+    return rowsOf(this.#query(sql));
   }
 
   #query(sql: string): readonly Message[] {

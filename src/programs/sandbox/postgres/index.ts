@@ -87,9 +87,6 @@ export function postgres({ schema, probe, mayFail = true, engine }: PostgresOpti
           "ran on PGlite, one transaction at a time, because the scenario was saved without an engine",
       }),
     wording: formatPostgresMessage,
-    resident(recorded = own) {
-      if (!residents.has(recorded)) residents.set(recorded, prepare(recorded));
-      return residents.get(recorded)!;
-    },
+    resident: (recorded = own) => residents.getOrInsertComputed(recorded, prepare),
   };
 }

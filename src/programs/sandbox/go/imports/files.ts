@@ -67,10 +67,9 @@ export function fileCalls(kernel: Kernel): Calls {
 
   /** Fills Linux's `Statfs_t`. The file system has no ID and no flags. */
   function putFileSystem(memory: Memory, to: number, path: string): void {
-    const { type, bsize, blocks, bfree, bavail, ffree, namelen, frsize, ...rest } = fileSystemStatus(
-      files.isFull(path),
-    );
-    const fields = [type, bsize, blocks, bfree, bavail, rest.files, ffree, 0, namelen, frsize, 0, 0, 0, 0, 0];
+    const status = fileSystemStatus(files.disk.isFull(path));
+    const { type, bsize, blocks, bfree, bavail, ffree, namelen, frsize } = status;
+    const fields = [type, bsize, blocks, bfree, bavail, status.files, ffree, 0, namelen, frsize, 0, 0, 0, 0, 0];
     for (const [i, field] of fields.entries()) memory.setUint64(to + 8 * i, BigInt(field));
   }
 
@@ -225,7 +224,7 @@ export function fileCalls(kernel: Kernel): Calls {
       putFileSystem(memory, to, "/");
     },
     user: () => USER_ID,
-    umask: (_memory, mask: number) => files.setUmask(mask),
+    umask: (_memory, mask: number) => files.disk.setUmask(mask),
     access: (memory, mode: number, ...path: PathArgs) => binding.access(pathAt(memory, ...path), mode),
     chmod: (memory, mode: number, ...path: PathArgs) => binding.chmod(pathAt(memory, ...path), mode),
     fchmod: (_memory, fd: number, mode: number) => ownedFileAt(fd).chmod(mode),

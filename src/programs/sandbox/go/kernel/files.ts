@@ -43,18 +43,14 @@ function statusOf(fields: ArrayLike<number | bigint>): FileStatus {
 
 /** Gives a Go program access to the same simulated disk that Node programs use. Paths are absolute. */
 export class Files {
+  readonly disk: Disk;
   readonly binding: Disk["binding"];
-  readonly handleOf: Disk["handleOf"];
-  readonly setUmask: Disk["setUmask"];
-  readonly isFull: Disk["isFull"];
   readonly opened = new Set<OpenFile>();
   readonly mappings = new Mappings();
 
-  constructor({ binding, handleOf, setUmask, isFull }: Disk) {
-    this.isFull = isFull;
-    this.setUmask = setUmask;
-    this.handleOf = handleOf;
-    this.binding = binding;
+  constructor(disk: Disk) {
+    this.disk = disk;
+    this.binding = disk.binding;
   }
 
   status(path: string, followsLink: boolean): FileStatus {
@@ -106,7 +102,7 @@ export class OpenFile implements Descriptor {
   constructor(files: Files, fd: number, path: string, options: OpenOptions) {
     this.#files = files;
     this.#fd = fd;
-    this.handle = files.handleOf(fd);
+    this.handle = files.disk.handleOf(fd);
     this.path = path;
     this.options = options;
     this.type = this.status().type;

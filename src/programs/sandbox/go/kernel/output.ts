@@ -1,4 +1,5 @@
 import { isObject } from "../../../../../models/kernel/index.ts";
+import { parseJson } from "../../json.ts";
 import { createDevice, type Descriptor, NO_BYTES } from "./descriptors.ts";
 
 /** A printed line that has this prefix followed by a JSON object sets fields of `state.exports`. */
@@ -37,17 +38,9 @@ export class Output {
 
   #print(bytes: string, isStdout = false): void {
     const line = Buffer.from(bytes, "latin1").toString();
-    const fields = line.startsWith(STATE_PREFIX) ? parse(line.slice(STATE_PREFIX.length)) : undefined;
+    const fields = line.startsWith(STATE_PREFIX) ? parseJson(line.slice(STATE_PREFIX.length)) : undefined;
     if (isObject(fields)) this.exports = { ...this.exports, ...fields };
     else if (isStdout && this.sendLine !== null) this.sendLine(line);
     else this.printed.push(line);
-  }
-}
-
-function parse(json: string): unknown {
-  try {
-    return JSON.parse(json);
-  } catch {
-    return undefined;
   }
 }

@@ -215,10 +215,7 @@ function encodeGrpc({ body }: HttpRequest, grpc: GrpcMethod): Encoded {
  */
 function headersOf(fields: readonly string[]): HttpHeaders {
   const all = new Map<string, string[]>();
-  for (let i = 0; i < fields.length; i += 2) {
-    const name = fields[i]!.toLowerCase();
-    all.set(name, [...(all.get(name) ?? []), fields[i + 1]!]);
-  }
+  for (let i = 0; i < fields.length; i += 2) all.getOrInsert(fields[i]!.toLowerCase(), []).push(fields[i + 1]!);
   const joined = [...all].map(([name, values]) => [name, name === "set-cookie" ? values : values.join(", ")]);
   return Object.fromEntries(joined);
 }

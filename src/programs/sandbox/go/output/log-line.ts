@@ -1,6 +1,7 @@
 /** Parses a line printed by one of Go's common loggers: zap, klog, slog, hclog, logrus and the `log` package. */
 import { isObject } from "../../../../../models/kernel/index.ts";
 import { withoutColors } from "../../../../engine/narration/text.ts";
+import { parseJson } from "../../json.ts";
 import { parsePairs, quotedAt, unquote } from "./key-values.ts";
 
 /** The severity of a log entry. The `panic` level of zap and logrus is mapped to `fatal`. */
@@ -154,11 +155,6 @@ function levelOf(name: string): LogLevel | null {
 
 /** Parses a JSON object. Returns null if the text is not one. */
 export function jsonObject(text: string): Fields | null {
-  if (!text.startsWith("{")) return null;
-  try {
-    const value: unknown = JSON.parse(text);
-    return isObject(value) ? value : null;
-  } catch {
-    return null;
-  }
+  const value = text.startsWith("{") ? parseJson(text) : null;
+  return isObject(value) ? value : null;
 }

@@ -42,7 +42,7 @@ const detected = new WeakMap<Resolver, Map<string, ReadonlySet<string> | null>>(
  * (`cjsPreparseModuleExports` in Node's translators.js). Returns null for any other module.
  */
 function detectedExports(file: string, resolver: Resolver): ReadonlySet<string> | null {
-  const known = detected.get(resolver) ?? detected.set(resolver, new Map()).get(resolver)!;
+  const known = detected.getOrInsertComputed(resolver, () => new Map());
   if (known.has(file)) return known.get(file)!;
   const lexed = /\.c?js$/.test(file) && resolver.declaredFormatOf(file) !== "module" ? lex(file) : null;
   const names = lexed && new Set(lexed.exports);

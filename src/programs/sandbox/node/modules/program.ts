@@ -84,16 +84,12 @@ export class Program {
    * there is none.
    */
   resolve(request: string, from: string, kind: RequestKind): string | null {
-    const all = this.#resolved[kind];
-    const known = all.get(from) ?? all.set(from, new Map()).get(from)!;
-    let found = known.get(request);
-    if (found === undefined) {
+    const known = this.#resolved[kind].getOrInsertComputed(from, () => new Map());
+    return known.getOrInsertComputed(request, () => {
       const target = request.startsWith("/") ? this.project.realPath(request) : request;
       const real = target === null ? null : this.#resolver.resolve(target, this.realFile(from), kind);
-      found = real === null ? null : this.project.seenPath(real);
-      known.set(request, found);
-    }
-    return found;
+      return real === null ? null : this.project.seenPath(real);
+    });
   }
 
   /**
@@ -123,7 +119,7 @@ export class Program {
 
   /** The module at a path that `resolve` has returned. */
   load(path: string): LoadedModule {
-    return this.#modules.get(path) ?? this.#modules.set(path, this.#read(path)).get(path)!;
+    return this.#modules.getOrInsertComputed(path, () => this.#read(path));
   }
 
   #read(path: string): LoadedModule {

@@ -81,8 +81,7 @@ export class Resolver {
       const found = find(name, kind) ?? (isTyped && kind === "require" ? find(name, "import") : undefined);
       if (found === undefined) continue;
       const used = /[\\/]node_modules[\\/]/.test(found) ? packageNameOf(name) : undefined;
-      if (used !== undefined)
-        this.packages.set(used, (this.packages.get(used) ?? new Set<string>()).add(dirname(from)));
+      if (used !== undefined) this.packages.getOrInsert(used, new Set()).add(dirname(from));
       return found;
     }
     return null;

@@ -99,7 +99,7 @@ export class Backend {
     const answer = await this.ask([buildMessage("Q", sql)]);
     const error = errorIn(answer);
     if (error !== null || this.isClosed) throw new Error(error?.M ?? "Postgres has ended");
-    return rowsOf(joinMessages(answer));
+    return rowsOf(answer);
   }
 
   signal(signal: "SIGSTOP" | "SIGCONT" | "SIGINT" | "SIGTERM"): void {

@@ -115,8 +115,7 @@ function inspect(candidate: string): Installation | null {
 export function findInstallation(major?: number): Installation | null {
   if (process.platform === "win32" || !hasPasswdEntry()) return null;
   for (const candidate of candidates()) {
-    if (!inspected.has(candidate)) inspected.set(candidate, inspect(candidate));
-    const found = inspected.get(candidate)!;
+    const found = inspected.getOrInsertComputed(candidate, inspect);
     if (found !== null && (major === undefined || found.major === major)) return found;
   }
   return null;

@@ -1,6 +1,6 @@
 // A throw-away Postgres server: a private directory with its data and its socket, and a shell that supervises it.
 import { type ChildProcessWithoutNullStreams, spawn } from "node:child_process";
-import { createHash } from "node:crypto";
+import { hash } from "node:crypto";
 import { EventEmitter, once } from "node:events";
 import fs from "node:fs";
 import { tmpdir } from "node:os";
@@ -172,9 +172,7 @@ export class Cluster {
     const known = new Map<string, Uint8Array>();
     const read = (path: string) => {
       const bytes = fs.readFileSync(join(this.#data, path));
-      const key = createHash("sha1").update(bytes).digest("hex");
-      if (!known.has(key)) known.set(key, bytes);
-      return known.get(key)!;
+      return known.getOrInsert(hash("sha1", bytes), bytes);
     };
     return new Map(this.#list("").map(([path, isDirectory]) => [path, isDirectory ? null : read(path)]));
   }

@@ -4,7 +4,8 @@ import type { Backend } from "./backend.ts";
 /** The real process ids that each process waits for. */
 export type WaitGraph = ReadonlyMap<number, readonly number[]>;
 
-export async function blockersOf(monitor: Backend, pids: readonly number[]): Promise<WaitGraph> {
+export async function blockersOf(monitor: Backend, sessions: readonly { backend: Backend }[]): Promise<WaitGraph> {
+  const pids = sessions.map(({ backend }) => backend.pid);
   const rows = await monitor.query(`SELECT pid, pg_blocking_pids(pid) || pg_safe_snapshot_blocking_pids(pid) AS by
     FROM unnest('{${pids.join(",")}}'::int[]) pid`);
   return new Map(rows.map(({ pid, by }) => [pid as number, (String(by).match(/\d+/g) ?? []).map(Number)]));

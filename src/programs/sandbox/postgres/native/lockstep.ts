@@ -1,9 +1,18 @@
 // A real Postgres in lock step with a simulation. Only one session runs at a time, until it is idle, waits for a lock
 // or sleeps. So transactions overlap as the simulation decides, and the same run gives the same answers.
-import { createHash } from "node:crypto";
+import { hash } from "node:crypto";
 import { gapName, type ProbeMiss } from "../gaps.ts";
 import { type InnerCommits, missedCommitQuery, SNAPSHOT_QUERY } from "../inner-commits.ts";
-import { buildMessage, errorIn, type Fields, joinMessages, rowsOf, SYNC, statusOf } from "../protocol.ts";
+import {
+  buildMessage,
+  CANCEL_REQUEST,
+  errorIn,
+  type Fields,
+  joinMessages,
+  rowsOf,
+  SYNC,
+  statusOf,
+} from "../protocol.ts";
 import { presentGap, rewriteSql } from "../rewrite.ts";
 import { quoteString } from "../sql.ts";
 import { Backend } from "./backend.ts";
@@ -14,7 +23,6 @@ import { blockersOf, cycleThrough, lockWaits } from "./locks.ts";
 import type { Doubt } from "./requests.ts";
 import { CANCELED, Session, type Surroundings } from "./session.ts";
 
-const CANCEL_REQUEST = 80_877_102;
 const LOCK_NOT_AVAILABLE = "55P03";
 /** The OIDs of the types date, time, timestamp, timestamptz and timetz. */
 const TIME_TYPES = [1082, 1083, 1114, 1184, 1266];
@@ -171,10 +179,7 @@ export class LockStep implements Surroundings {
 
   async #blockedAmong(sessions: readonly Session[]): Promise<readonly Session[]> {
     if (sessions.length === 0) return [];
-    const blockers = await blockersOf(
-      this.#monitor,
-      sessions.map(({ backend }) => backend.pid),
-    );
+    const blockers = await blockersOf(this.#monitor, sessions);
     // `CREATE INDEX CONCURRENTLY` may wait for the very query that asks.
     const isLasting = (pid: number) => pid !== this.#monitor.pid;
     return sessions.filter(({ backend }) => blockers.get(backend.pid)!.some(isLasting));
@@ -196,10 +201,7 @@ export class LockStep implements Surroundings {
     }
     // The session that has closed another cycle will find that one.
     if (waits.some(({ pid }) => cycleThrough(pid, waits) !== null)) return null;
-    const graph = await blockersOf(
-      this.#monitor,
-      [...this.#sessions.values()].map(({ backend }) => backend.pid),
-    );
+    const graph = await blockersOf(this.#monitor, [...this.#sessions.values()]);
     const edges = [...graph].flatMap(([pid, holders]) => holders.map((holder) => ({ pid, holder })));
     if (cycleThrough(session.backend.pid, edges) !== null) this.reportGap(gapName("lockQueue"));
     return null;
@@ -222,7 +224,7 @@ export class LockStep implements Surroundings {
       return;
     }
     this.#isProbeDue = false;
-    this.#probed.push(error === null ? { rows: rowsOf(joinMessages(answer)) } : { rows: [], error: error.M ?? "" });
+    this.#probed.push(error === null ? { rows: rowsOf(answer) } : { rows: [], error: error.M ?? "" });
   }
 
   async #openReader(): Promise<Backend> {
@@ -276,13 +278,7 @@ export class LockStep implements Surroundings {
   }
 
   random(): number {
-    return (
-      createHash("sha1")
-        .update(`${this.#seed} ${this.#draws++}`)
-        .digest()
-        .readUIntBE(0, 6) /
-      2 ** 48
-    );
+    return hash("sha1", `${this.#seed} ${this.#draws++}`, "buffer").readUIntBE(0, 6) / 2 ** 48;
   }
 
   reportGap(name: string): void {
