@@ -1,6 +1,6 @@
 // The core of the simulated Redis: executes clients' commands, including transactions, blocking commands, subscriptions
 // and scripts. It does not deal with sockets or the disk.
-import { BlockedCommand, type Command, type CommandCall } from "./call.ts";
+import { BlockedCommand, type Command, type CommandCall, type Commands } from "./call.ts";
 import { Client } from "./client.ts";
 import { GROUP_COMMANDS } from "./commands/groups.ts";
 import { HASH_COMMANDS } from "./commands/hashes.ts";
@@ -18,7 +18,7 @@ import { initialSettings } from "./settings.ts";
 import { Keyspace } from "./store.ts";
 import { PUBSUB_COMMANDS } from "./subscriptions.ts";
 
-const COMMANDS: ReadonlyMap<string, Command> = new Map(
+const COMMANDS: ReadonlyMap<string, Command<ServerCall>> = new Map(
   [
     STRING_COMMANDS,
     KEY_COMMANDS,
@@ -31,7 +31,7 @@ const COMMANDS: ReadonlyMap<string, Command> = new Map(
     SERVER_COMMANDS,
     PUBSUB_COMMANDS,
     SCRIPT_COMMANDS,
-  ].flatMap((commands) => Object.entries(commands)),
+  ].flatMap((commands: Commands<ServerCall>) => Object.entries(commands)),
 );
 /** Matches the commands that a subscribed client may send in protocol version 2 (RESP2). */
 const WHILE_SUBSCRIBED = /^(P?(UN)?SUBSCRIBE|PING|QUIT|RESET)$/;
@@ -46,7 +46,6 @@ export interface RedisHost {
   /** Persists a batch of commands that changed data. Called before the client gets its reply. */
   keep(work: CommandBatch): void;
   readonly lua: Lua | null;
-  /** If false, the first batch of a scan has all items. */
   readonly hasPartialScans: boolean;
   /**
    * The Redis setting `appendfsync`, which says when persisted commands are synced to disk: `always` or `everysec`.
@@ -68,6 +67,12 @@ export interface CommandBatch {
   readonly commands: readonly (readonly string[])[];
   readonly now: number;
   readonly seed: number;
+}
+
+/** The call of a command that concerns the connection or the whole server. */
+export interface ServerCall extends CommandCall {
+  readonly redis: Redis;
+  readonly client: Client;
 }
 
 interface Blocked {
@@ -164,9 +169,13 @@ export class Redis {
     return error;
   }
 
-  #execute(run: Command[1], client: Client, command: readonly string[]): Reply | BlockedCommand | undefined {
+  #execute(
+    run: Command<ServerCall>[1],
+    client: Client,
+    command: readonly string[],
+  ): Reply | BlockedCommand | undefined {
     const redis = this;
-    const call: CommandCall = {
+    const call: ServerCall = {
       args: command.slice(1),
       redis,
       client,
@@ -176,6 +185,8 @@ export class Redis {
         return redis.now;
       },
       random: this.random,
+      hasPartialScans: this.surroundings.hasPartialScans,
+      onIdleTime: (ms) => this.surroundings.reportDuration?.(ms, "an idle time in Redis"),
     };
     const reply = run(call);
     if (!(reply instanceof BlockedCommand)) return reply;
@@ -265,7 +276,7 @@ export class Redis {
 }
 
 /** Looks a command up. Throws an error reply if it is unknown, or has the wrong number of arguments. */
-function implementationOf(command: readonly string[]): Command[1] {
+function implementationOf(command: readonly string[]): Command<ServerCall>[1] {
   const name = command[0]!.toUpperCase();
   const [arity, run] = COMMANDS.get(name) ?? [];
   if (arity === undefined) {

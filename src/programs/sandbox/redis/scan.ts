@@ -17,7 +17,7 @@ const positionOf = (name: string) => 1 + Math.floor(createNamedRandom(0, name)()
  * @param more the command's own options, for `parseOptions`
  */
 export function scan(
-  { redis, random }: CommandCall,
+  { random, hasPartialScans }: CommandCall,
   names: readonly string[],
   [cursor = "", ...rest]: readonly string[],
   more = {},
@@ -27,7 +27,7 @@ export function scan(
   const count = parseInteger(options.get("COUNT")?.[0] ?? DEFAULT_COUNT);
   if (count < 1) throw new ErrorReply(SYNTAX_ERROR);
   const matches = matchesGlob(options.get("MATCH")?.[0] ?? "*");
-  if (!redis.surroundings.hasPartialScans) return ["0", cursor === "0" ? names.filter(matches) : []];
+  if (!hasPartialScans) return ["0", cursor === "0" ? names.filter(matches) : []];
   const all = names.map((name) => ({ name, position: positionOf(name) })).sort((a, b) => a.position - b.position);
   const start = all.filter(({ position }) => position < Number(cursor)).length;
   const size = Math.floor(random() * (Math.min(count, all.length) + 2));

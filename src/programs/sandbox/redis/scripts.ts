@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
-import { type CommandCall, type Commands, parseInteger } from "./call.ts";
+import { type Commands, parseInteger } from "./call.ts";
 import { LUA_GAP, Unsupported, unknownSubcommand } from "./gaps.ts";
-import type { Redis } from "./redis.ts";
+import type { Redis, ServerCall } from "./redis.ts";
 import { ErrorReply, OK, type Reply } from "./reply.ts";
 
 /**
@@ -106,7 +106,7 @@ function load(redis: Redis, text: string): string {
 }
 
 /** Implements EVAL, EVALSHA and their read-only forms. */
-function evaluate({ redis, client, args }: CommandCall, source: "text" | "sha", isReadOnly: boolean): Reply {
+function evaluate({ redis, client, args }: ServerCall, source: "text" | "sha", isReadOnly: boolean): Reply {
   const [named, keyCount, ...given] = args;
   const count = parseInteger(keyCount);
   if (count > given.length) throw new ErrorReply("ERR Number of keys can't be greater than number of args");
@@ -137,7 +137,7 @@ function evaluate({ redis, client, args }: CommandCall, source: "text" | "sha", 
   }
 }
 
-export const SCRIPT_COMMANDS: Commands = {
+export const SCRIPT_COMMANDS: Commands<ServerCall> = {
   EVAL: [-2, (call) => evaluate(call, "text", false)],
   EVAL_RO: [-2, (call) => evaluate(call, "text", true)],
   EVALSHA: [-2, (call) => evaluate(call, "sha", false)],

@@ -1,12 +1,14 @@
 // Commands on the connection and the server, and transactions.
-import { BlockedCommand, type CommandCall, type Commands, parseInteger, replyingOk } from "./call.ts";
+import { BlockedCommand, type Commands, parseInteger, replyingOk } from "./call.ts";
 import type { Client } from "./client.ts";
+import { flush } from "./commands/keys.ts";
 import { unknownSubcommand } from "./gaps.ts";
+import type { ServerCall } from "./redis.ts";
 import { ErrorReply, MapReply, NULL_ARRAY, OK, type Reply, Status } from "./reply.ts";
 import { configure } from "./settings.ts";
 import { VERSION } from "./version.ts";
 
-function hello({ client, args }: CommandCall): Reply {
+function hello({ client, args }: ServerCall): Reply {
   if (args.length > 0) {
     if (!/^[23]$/.test(args[0]!)) throw new ErrorReply("NOPROTO unsupported protocol version");
     client.version = Number(args[0]) as 2 | 3;
@@ -24,7 +26,7 @@ function hello({ client, args }: CommandCall): Reply {
   ]);
 }
 
-function execute({ redis, client }: CommandCall): Reply {
+function execute({ redis, client }: ServerCall): Reply {
   const { queue, isSpoiled } = client;
   if (queue === null) throw new ErrorReply("ERR EXEC without MULTI");
   // A watched key may have expired since.
@@ -37,7 +39,7 @@ function execute({ redis, client }: CommandCall): Reply {
   return queue.map((command) => redis.runNow(client, command));
 }
 
-function aboutClient({ redis, client, args: [action = "", value = ""] }: CommandCall): Reply {
+function aboutClient({ redis, client, args: [action = "", value = ""] }: ServerCall): Reply {
   const line = ({ id, name, database }: Client) => `id=${id} name=${name} db=${database}`;
   switch (action.toUpperCase()) {
     case "ID":
@@ -63,7 +65,7 @@ function aboutClient({ redis, client, args: [action = "", value = ""] }: Command
   }
 }
 
-function info({ redis }: CommandCall): string {
+function info({ redis }: ServerCall): string {
   const databases = redis.stores.flatMap((store, i) => {
     const keys = store.keys();
     const expiring = keys.filter((key) => store.find(key)!.expiresAt !== null);
@@ -94,13 +96,13 @@ function info({ redis }: CommandCall): string {
 }
 
 /** Implements WAIT. There are no replicas, so a client that asks for any blocks until its timeout. */
-function waitForReplicas({ args: [replicas, timeout] }: CommandCall): Reply | BlockedCommand {
+function waitForReplicas({ args: [replicas, timeout] }: ServerCall): Reply | BlockedCommand {
   const timeoutMs = parseInteger(timeout, "ERR timeout is not an integer or out of range");
   if (timeoutMs < 0) throw new ErrorReply("ERR timeout is negative");
   return parseInteger(replicas) <= 0 ? 0 : new BlockedCommand([], timeoutMs, () => null, 0);
 }
 
-export const SERVER_COMMANDS: Commands = {
+export const SERVER_COMMANDS: Commands<ServerCall> = {
   PING: [
     -0,
     ({ client, args }) => {
@@ -139,6 +141,7 @@ export const SERVER_COMMANDS: Commands = {
   INFO: [-0, info],
   TIME: [0, ({ now }) => [String(Math.floor(now / 1000)), String((now % 1000) * 1000)]],
   WAIT: [2, waitForReplicas],
+  FLUSHALL: [-0, ({ args, redis }) => flush(args, redis.stores)],
   MULTI: [
     0,
     ({ client }) => {

@@ -1,7 +1,7 @@
-import { type CommandCall, type Commands, matchesGlob } from "./call.ts";
+import { type Commands, matchesGlob } from "./call.ts";
 import type { Client } from "./client.ts";
 import { unknownSubcommand } from "./gaps.ts";
-import type { Redis } from "./redis.ts";
+import type { Redis, ServerCall } from "./redis.ts";
 import { encodeReply, type Reply } from "./reply.ts";
 
 /**
@@ -14,14 +14,14 @@ function push(client: Client, message: readonly Reply[]): void {
 
 const count = ({ channels, patterns }: Client) => channels.size + patterns.size;
 
-function subscribe({ client, args }: CommandCall, kind: string, names: Set<string>): undefined {
+function subscribe({ client, args }: ServerCall, kind: string, names: Set<string>): undefined {
   for (const name of args) {
     names.add(name);
     push(client, [kind, name, count(client)]);
   }
 }
 
-function unsubscribe({ client, args }: CommandCall, kind: string, names: Set<string>): undefined {
+function unsubscribe({ client, args }: ServerCall, kind: string, names: Set<string>): undefined {
   const given = args.length > 0 ? args : [...names];
   if (given.length === 0) push(client, [kind, null, count(client)]);
   for (const name of given) {
@@ -46,7 +46,7 @@ function publish(redis: Redis, channel: string, message: string): number {
   return heard;
 }
 
-function about({ redis, args: [action = "", ...names] }: CommandCall): Reply {
+function about({ redis, args: [action = "", ...names] }: ServerCall): Reply {
   const clients = [...redis.clients];
   const all = [...new Set(clients.flatMap(({ channels }) => [...channels]))];
   if (/^channels$/i.test(action)) return names[0] === undefined ? all : all.filter(matchesGlob(names[0]));
@@ -56,7 +56,7 @@ function about({ redis, args: [action = "", ...names] }: CommandCall): Reply {
   throw unknownSubcommand("PUBSUB", action);
 }
 
-export const PUBSUB_COMMANDS: Commands = {
+export const PUBSUB_COMMANDS: Commands<ServerCall> = {
   SUBSCRIBE: [-1, (call) => subscribe(call, "subscribe", call.client.channels)],
   PSUBSCRIBE: [-1, (call) => subscribe(call, "psubscribe", call.client.patterns)],
   UNSUBSCRIBE: [-0, (call) => unsubscribe(call, "unsubscribe", call.client.channels)],

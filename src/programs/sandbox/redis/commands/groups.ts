@@ -180,7 +180,7 @@ function claim(
  */
 function isDue(call: CommandCall, minimum: string): (one: PendingEntry) => boolean {
   const idleMs = parseInteger(minimum);
-  call.redis.surroundings.reportDuration?.(idleMs, "an idle time in Redis");
+  call.onIdleTime(idleMs);
   const stream = readStreams(call, call.args[0]!)!;
   return (one) => call.now - one.deliveredAt >= idleMs || stream.find(one.id) === undefined;
 }

@@ -64,7 +64,8 @@ function copy({ args, store }: CommandCall): Reply {
   return 1;
 }
 
-function flush(args: readonly string[], stores: readonly Keyspace[]): Reply {
+/** Implements FLUSHDB and FLUSHALL. */
+export function flush(args: readonly string[], stores: readonly Keyspace[]): Reply {
   if (args.length > 1 || !/^(|A?SYNC)$/i.test(args[0] ?? "")) throw new ErrorReply(SYNTAX_ERROR);
   for (const store of stores) store.clear();
   return OK;
@@ -118,5 +119,4 @@ export const KEY_COMMANDS: Commands = {
   ],
   DBSIZE: [0, ({ store }) => store.keys().length],
   FLUSHDB: [-0, ({ args, store }) => flush(args, [store])],
-  FLUSHALL: [-0, ({ args, redis }) => flush(args, redis.stores)],
 };
