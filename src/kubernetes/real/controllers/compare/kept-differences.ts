@@ -134,7 +134,8 @@ function lacksLastFailure(job: Job, caches: Caches): boolean {
   const [owned, adopted] = claimedAmong(job, caches<Pod>("pods").list(job.metadata.namespace));
   const pods = [...owned, ...adopted.map((pod) => withMeta(pod, { finalizers: [TRACKING] }))];
   const succeeded = parseIndexes(job.status?.completedIndexes, job.spec.completions ?? 0);
-  const lastAmong = (order: readonly Pod[]) => awaitingSuccessors(job, order, succeeded, failedIndexes(job, pods));
+  const failed = failedIndexes(job, pods);
+  const lastAmong = (order: readonly Pod[]) => awaitingSuccessors(job, order, succeeded, failed);
   const byName = lastAmong(pods);
   // A tie goes to the later pod. If one has more failures and the other has ended later, the earlier pod stays.
   const orders = pods.flatMap((pod, at) => [
