@@ -1,6 +1,6 @@
-import type { Json } from "../../../../models/machinery/kinds/index.ts";
-import type { HttpRequest } from "./http.ts";
-import { headerOf } from "./http.ts";
+import type { KubeObject } from "../../../../models/machinery/kinds/index.ts";
+import type { AuthContext } from "./auth/context.ts";
+import { type HttpRequest, headerOf } from "./http.ts";
 import { PROTOBUF } from "./protobuf-encoding.ts";
 
 /**
@@ -21,9 +21,9 @@ export type ResponseFormat =
   | { readonly kind: "usage"; readonly of: string; readonly name: string }
   /**
    * The response is a new token for the service account that was read, issued according to the TokenRequest in
-   * `request`.
+   * `request`, and signed with the key in `auth`.
    */
-  | { readonly kind: "token"; readonly request: Json };
+  | { readonly kind: "token"; readonly request: KubeObject; readonly auth: AuthContext };
 
 const OBJECTS: ResponseFormat = { kind: "objects" };
 

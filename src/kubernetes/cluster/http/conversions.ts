@@ -45,16 +45,13 @@ export function versionOfRequest({ apiVersion, defined }: Versioned): { readonly
 export function toStoredVersion<T>(resource: Versioned, object: T): T {
   const stored = storedVersion(resource);
   if (stored === resource.apiVersion || resource.defined !== undefined) return object;
-  return withVersion(converted(resource, object as Loose, "stored"), stored) as T;
+  return converted(resource, object, stored);
 }
 
 /** An object in the version for which the client has asked. */
 export function toRequestedVersion(resource: Versioned, object: KubeObject): KubeObject {
   if (object.apiVersion === resource.apiVersion || object.apiVersion !== storedVersion(resource)) return object;
-  return withVersion(
-    converted(resource, object as unknown as Loose, "asked"),
-    resource.apiVersion,
-  ) as unknown as KubeObject;
+  return converted(resource, object, resource.apiVersion);
 }
 
 /** A field selector, with the fields as the API server names them. */
@@ -63,14 +60,12 @@ export function toStoredFields({ apiVersion }: Versioned, selector: string): str
   return selector.replace(/(^|,)(\w+)/g, (_all, comma: string, name: string) => comma + (OF_EVENTS[name] ?? name));
 }
 
-function withVersion(object: Loose, apiVersion: string): Loose {
-  return object["apiVersion"] === undefined ? object : { ...object, apiVersion };
-}
-
-function converted({ apiVersion }: Versioned, object: Loose, to: "stored" | "asked"): Loose {
-  if (apiVersion === EVENTS) return renamed(object, to === "stored" ? OF_EVENTS : FROM_EVENTS);
-  if (apiVersion === AUTOSCALERS) return to === "stored" ? fromAutoscalerV1(object) : toAutoscalerV1(object);
-  return object;
+/** Converts an object to the version `to`, which is either the stored version or that of the resource. */
+function converted<T>({ apiVersion }: Versioned, object: T, to: string): T {
+  let result = object as Loose;
+  if (apiVersion === EVENTS) result = renamed(result, to === EVENTS ? FROM_EVENTS : OF_EVENTS);
+  if (apiVersion === AUTOSCALERS) result = to === AUTOSCALERS ? toAutoscalerV1(result) : fromAutoscalerV1(result);
+  return (result["apiVersion"] === undefined ? result : { ...result, apiVersion: to }) as T;
 }
 
 function renamed(object: Loose, names: Readonly<Record<string, string>>): Loose {

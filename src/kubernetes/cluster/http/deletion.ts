@@ -1,7 +1,8 @@
+import { invalid, notSupported } from "../../../../models/apiserver/kinds/fields.ts";
 import { isObject } from "../../../../models/kernel/index.ts";
 import type { DeleteOptions } from "../../../../models/machinery/kinds/index.ts";
 import { badRequest } from "../../../../models/machinery/status.ts";
-import { integerParameter, invalidOption, isDryRun, notSupported, StatusError } from "./status-errors.ts";
+import { integerParameter, invalidOption, isDryRun, StatusError } from "./status-errors.ts";
 
 export interface DeleteRequest {
   readonly options: DeleteOptions;
@@ -19,13 +20,13 @@ export function parseDeleteOptions(body: unknown, query: URLSearchParams): Delet
   const { gracePeriodSeconds, propagationPolicy, preconditions, orphanDependents, dryRun } = body;
   const seconds = gracePeriodSeconds ?? query.get("gracePeriodSeconds");
   const orphans = orphanDependents ?? query.get("orphanDependents");
+  const named = propagationPolicy ?? query.get("propagationPolicy");
   const isTwice = [orphanDependents, propagationPolicy].every((option) => option !== undefined && option !== null);
   if (isTwice || (query.has("orphanDependents") && query.has("propagationPolicy"))) {
-    const given = JSON.stringify(propagationPolicy ?? query.get("propagationPolicy"));
-    const message = `Invalid value: ${given}: orphanDependents and deletionPropagation cannot be both set`;
-    throw invalidOption("DeleteOptions", "propagationPolicy", "FieldValueInvalid", message);
+    const detail = "orphanDependents and deletionPropagation cannot be both set";
+    throw invalidOption("DeleteOptions", invalid("propagationPolicy", named, detail));
   }
-  const policy = propagationPolicy ?? query.get("propagationPolicy") ?? (orphans === null ? null : policyOf(orphans));
+  const policy = named ?? (orphans === null ? null : policyOf(orphans));
   return {
     options: {
       ...(seconds === null ? {} : { gracePeriodSeconds: integerParameter(String(seconds)) }),
@@ -45,5 +46,6 @@ function policyOf(orphans: unknown): Propagation {
 
 function propagation(policy: unknown): Propagation {
   if (policy === "Orphan" || policy === "Background" || policy === "Foreground") return policy;
-  throw notSupported("DeleteOptions", "propagationPolicy", policy, ["Foreground", "Background", "Orphan", "nil"]);
+  const supported = ["Foreground", "Background", "Orphan", "nil"];
+  throw invalidOption("DeleteOptions", notSupported("propagationPolicy", policy, supported));
 }

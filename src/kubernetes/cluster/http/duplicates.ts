@@ -1,5 +1,3 @@
-import { renderPath } from "../../../engine/harness/suite/schema.ts";
-
 /** A field in a JSON text. */
 interface WrittenField {
   readonly path: readonly (string | number)[];
@@ -60,9 +58,4 @@ export function mayRepeatFields(text: string): boolean {
     }
   }
   return false;
-}
-
-/** The paths of fields that an object in a JSON text has twice. */
-export function duplicateFields(text: string): readonly string[] {
-  return fieldsInOrder(text).flatMap(({ path, isRepeated }) => (isRepeated ? [renderPath(path)] : []));
 }

@@ -18,7 +18,7 @@ export interface HttpResponse {
   readonly body: string;
 }
 
-export function headerOf({ headers }: HttpRequest, name: string): string {
+export function headerOf({ headers }: Pick<HttpRequest, "headers">, name: string): string {
   const value = headers[name];
   return (typeof value === "string" ? value : value?.[0]) ?? "";
 }

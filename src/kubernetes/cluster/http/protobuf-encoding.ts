@@ -18,11 +18,10 @@ export function toProtobuf(content: object): string {
     const struct = structOfKind(apiVersion, kind.slice(0, -"List".length))!;
     const parts = items.map((item) => bytesField(2, messageOf(struct, item)));
     raw = bytesField(1, messageOf(structNamed("meta.v1.ListMeta"), metadata as Loose)) + parts.join("");
-  } else
-    raw = messageOf(
-      kind === "Status" ? structNamed("meta.v1.Status") : structOfKind(apiVersion, kind)!,
-      content as Loose,
-    );
+  } else {
+    const struct = kind === "Status" ? structNamed("meta.v1.Status") : structOfKind(apiVersion, kind)!;
+    raw = messageOf(struct, content as Loose);
+  }
   return (
     String.fromCharCode(...MAGIC) + bytesField(1, textField(1, apiVersion) + textField(2, kind)) + bytesField(2, raw)
   );

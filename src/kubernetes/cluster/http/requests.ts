@@ -1,7 +1,13 @@
-import type { ApiRequest, ApiWatchRequest, Subresource, UserName } from "../../../../models/machinery/api.ts";
+import { forbidden, required } from "../../../../models/apiserver/kinds/fields.ts";
+import type {
+  ApiRequest,
+  ApiWatchRequest,
+  Selection,
+  Subresource,
+  UserName,
+} from "../../../../models/machinery/api.ts";
 import { getRequest, listRequest } from "../../../../models/machinery/client/requests.ts";
 import { deepEqual } from "../../../../models/machinery/equality.ts";
-import type { Json } from "../../../../models/machinery/kinds/index.ts";
 import { badRequest, failure, notFound } from "../../../../models/machinery/status.ts";
 import { onBehalfOf, userNamed } from "../../../../models/machinery/users.ts";
 import type { ApiCall, ApiWatch } from "./answers.ts";
@@ -16,7 +22,7 @@ import { BUILT_IN_RESOURCES, type ServedResource } from "./discovery/resources.t
 import { type HttpRequest, type HttpResponse, headerOf, textResponse, toStatusResponse } from "./http.ts";
 import { podRequestForMetrics } from "./metrics.ts";
 import { parseResourcePath, type ResourcePath } from "./resource-paths.ts";
-import { answerAuthReview, type TokenFormat } from "./reviews.ts";
+import { answerAuthReview } from "./reviews.ts";
 import { integerParameter, invalidOption, isDryRun, isTrue, StatusError } from "./status-errors.ts";
 import { bodyOf, objectInBody, patchInBody, patchType } from "./write-requests.ts";
 
@@ -167,8 +173,7 @@ function derivedSubresource(
   const request = getRequest(resource.name, namespace, name);
   const call = (form: ResponseFormat): ParsedApiRequest => ({ kind: "call", request, resource, form, warnings: [] });
   if (subresource === "log") return call({ kind: "log", container: query.get("container") ?? "" });
-  const form: TokenFormat = { kind: "token", request: objectInBody(http, query, place).value as unknown as Json, auth };
-  return call(form);
+  return call({ kind: "token", request: objectInBody(http, query, place).value, auth });
 }
 
 function toApiRequest(
@@ -226,12 +231,10 @@ function toApiRequest(
     case "PATCH": {
       if (name === "") break;
       const type = patchType(http, place);
-      if (type === "apply" && text("fieldManager") === "") {
-        const message = "Required value: is required for apply patch";
-        throw invalidOption("PatchOptions", "fieldManager", "FieldValueRequired", message);
-      }
+      if (type === "apply" && text("fieldManager") === "")
+        throw invalidOption("PatchOptions", required("fieldManager", "is required for apply patch"));
       if (type !== "apply" && query.has("force"))
-        throw forbiddenOption("PatchOptions", "force", "may not be specified for non-apply patch");
+        throw invalidOption("PatchOptions", forbidden("force", "may not be specified for non-apply patch"));
       const { value, warnings } = patchInBody(http, query, place, type);
       const force = isTrue(text("force"));
       return call({ verb: "patch", ...at, subresource, type, patch: value, ...written, force }, warnings);
@@ -256,18 +259,9 @@ function toApiRequest(
 const ALL = { limit: 0, continue: "" };
 const MANAGER_MAX = 128;
 
-function forbiddenOption(options: string, field: string, why: string): StatusError {
-  return invalidOption(options, field, "FieldValueForbidden", `Forbidden: ${why}`);
-}
-
 /** The field manager: a parameter, or the user agent up to its first slash (managerOrUserAgent). */
 function managerOf(http: HttpRequest, query: URLSearchParams): string {
   return query.get("fieldManager") || headerOf(http, "user-agent").split("/")[0]!.slice(0, MANAGER_MAX) || "unknown";
-}
-
-interface Selection {
-  readonly labelSelector: string;
-  readonly fieldSelector: string;
 }
 
 function watchOf(
@@ -279,7 +273,7 @@ function watchOf(
   const sendInitialEvents = isTrue(query.get("sendInitialEvents"));
   if (sendInitialEvents && query.get("resourceVersionMatch") !== "NotOlderThan") {
     const why = "sendInitialEvents requires setting resourceVersionMatch to NotOlderThan";
-    throw forbiddenOption("ListOptions", "resourceVersionMatch", why);
+    throw invalidOption("ListOptions", forbidden("resourceVersionMatch", why));
   }
   return {
     verb: "watch",

@@ -1,4 +1,4 @@
-import { BUILT_IN_RESOURCES, type ServedResource } from "./discovery/resources.ts";
+import { BUILT_IN_RESOURCES, type KindName, type ServedResource } from "./discovery/resources.ts";
 
 /** The target of a request: a resource, or one of its objects. */
 export interface ResourcePath {
@@ -44,6 +44,11 @@ export function parseResourcePath(parts: readonly string[], custom: readonly Ser
   if (resource === null || (resource.namespaced ? !isScoped && name !== "" : isScoped)) return null;
   if (isWatch && (further.length > 0 || !resource.verbs.includes("watch"))) return null;
   return { resource, namespace, name, subresource: further.join("/"), isWatch };
+}
+
+/** Returns the kind that the body of a request to this path must have. */
+export function kindAt({ resource, subresource }: ResourcePath): KindName {
+  return resource.subresources.find(({ name }) => name === subresource)?.kind ?? resource;
 }
 
 function resourceAt(apiVersion: string, plural: string, custom: readonly ServedResource[]): ServedResource | null {

@@ -3,15 +3,13 @@
  * answered immediately and never stored.
  */
 import { canonical } from "../../../../models/apiserver/kinds/stored/forms.ts";
-import type { Micros } from "../../../../models/kernel/index.ts";
 import type { KubeObject } from "../../../../models/machinery/kinds/index.ts";
 import { badRequest } from "../../../../models/machinery/status.ts";
 import { timeOf } from "../../../../models/machinery/time.ts";
 import { accessReviewStatus, rulesReviewStatus } from "./auth/access-reviews.ts";
-import { type AuthContext, type Caller, uncheckedCaller } from "./auth/context.ts";
+import type { AuthContext, Caller } from "./auth/context.ts";
 import { issueToken } from "./auth/token-requests.ts";
 import { API_AUDIENCE, authenticateToken } from "./auth/tokens.ts";
-import type { ResponseFormat } from "./content-types.ts";
 import { type HttpResponse, jsonResponse, toStatusResponse } from "./http.ts";
 import { StatusError } from "./status-errors.ts";
 
@@ -58,13 +56,8 @@ export function answerAuthReview(
       return jsonResponse(201, { kind, apiVersion, metadata: {}, spec: {}, status });
     }
     case "SelfSubjectReview": {
-      const creationTimestamp = timeOf(caller.auth.wallUs);
-      return jsonResponse(201, {
-        kind,
-        apiVersion,
-        metadata: { creationTimestamp },
-        status: { userInfo: caller.user },
-      });
+      const metadata = { creationTimestamp: timeOf(caller.auth.wallUs) };
+      return jsonResponse(201, { kind, apiVersion, metadata, status: { userInfo: caller.user } });
     }
     case "TokenReview":
       return jsonResponse(201, { ...asked, status: { ...review.status, ...tokenReviewStatus(caller.auth, review) } });
@@ -89,17 +82,10 @@ function tokenReviewStatus(auth: AuthContext, { spec: { token = "", audiences = 
   };
 }
 
-/**
- * The response format for a TokenRequest: once the service account has been read, it is answered with a token. Holds
- * the request, and the authentication context of the server that signs the token.
- */
-export type TokenFormat = Extract<ResponseFormat, { readonly kind: "token" }> & { readonly auth?: AuthContext };
-
 /** The answer to a TokenRequest for a service account. */
-export function answerTokenRequest(account: KubeObject, form: TokenFormat, wallUs: Micros): HttpResponse {
-  const { request, auth = uncheckedCaller("", wallUs).auth } = form;
+export function answerTokenRequest(account: KubeObject, request: KubeObject, auth: AuthContext): HttpResponse {
   try {
-    return jsonResponse(201, issueToken(auth, account, canonical(request as unknown as KubeObject).object));
+    return jsonResponse(201, issueToken(auth, account, canonical(request).object));
   } catch (error) {
     if (error instanceof StatusError) return toStatusResponse(error.status);
     throw error;

@@ -1,3 +1,5 @@
+import { notSupported } from "../../../../models/apiserver/kinds/fields.ts";
+import type { FieldError } from "../../../../models/apiserver/strategy.ts";
 import type { Status } from "../../../../models/machinery/api.ts";
 import { badRequest, invalid } from "../../../../models/machinery/status.ts";
 
@@ -15,24 +17,13 @@ export class StatusError extends Error {
  * Returns the error for an invalid request option. `options` names the type of the options: `DeleteOptions`,
  * `PatchOptions`, …
  */
-export function invalidOption(options: string, field: string, reason: string, message: string): StatusError {
-  return new StatusError(invalid("", `${options}.meta.k8s.io`, "", [{ field, reason, message }]));
-}
-
-export function notSupported(
-  options: string,
-  field: string,
-  value: unknown,
-  supported: readonly string[],
-): StatusError {
-  const values = supported.map((one) => JSON.stringify(one)).join(", ");
-  const message = `Unsupported value: ${JSON.stringify(value)}: supported values: ${values}`;
-  return invalidOption(options, field, "FieldValueNotSupported", message);
+export function invalidOption(options: string, error: FieldError): StatusError {
+  return new StatusError(invalid("", `${options}.meta.k8s.io`, "", [error]));
 }
 
 export function isDryRun(values: readonly string[]): boolean {
   const wrong = values.find((value) => value !== "All");
-  if (wrong !== undefined) throw notSupported("CreateOptions", "dryRun", wrong, ["All"]);
+  if (wrong !== undefined) throw invalidOption("CreateOptions", notSupported("dryRun", wrong, ["All"]));
   return values.length > 0;
 }
 

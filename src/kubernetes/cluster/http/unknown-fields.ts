@@ -1,32 +1,21 @@
 import { pruned } from "../../../../models/apiserver/kinds/custom/complete.ts";
-import type { Schema } from "../../../../models/apiserver/kinds/custom/schema.ts";
+import type { JsonObject } from "../../../../models/apiserver/kinds/custom/schema.ts";
 import { isObject } from "../../../../models/kernel/index.ts";
 import type { Json } from "../../../../models/machinery/kinds/index.ts";
 import { type FieldType, structOfKind } from "../../../../models/machinery/types/index.ts";
-import type { KindName } from "./discovery/resources.ts";
-
-type JsonObject = { readonly [key: string]: Json };
-
-export interface PrunedObject {
-  /** The object without the fields that its kind does not have. */
-  readonly value: Json;
-  /** The paths of the unknown fields that were removed. */
-  readonly unknown: readonly string[];
-}
+import { apiVersionOf } from "./discovery/resources.ts";
+import { kindAt, type ResourcePath } from "./resource-paths.ts";
 
 /**
- * Removes the fields that a kind does not have, as the API server does with a request. The value may be a patch.
- *
- * @param schema the schema of a custom resource
+ * Removes the fields that the kind at a path does not have, as the API server does with a request. The value may be a
+ * patch. `unknown` has the paths of the removed fields.
  */
-export function pruneUnknownFields(
-  { group, version, kind }: KindName,
-  schema: Schema | undefined,
-  value: Json,
-): PrunedObject {
+export function withoutUnknownFields(place: ResourcePath, value: Json): { value: Json; unknown: readonly string[] } {
   const unknown: string[] = [];
+  const schema = place.subresource === "scale" ? undefined : place.resource.defined?.schema;
   if (schema !== undefined) return { value: pruned(schema, value, true, unknown), unknown };
-  const struct = structOfKind(group === "" ? version : `${group}/${version}`, kind);
+  const wanted = kindAt(place);
+  const struct = structOfKind(apiVersionOf(wanted), wanted.kind);
   if (struct === undefined) return { value, unknown };
   return { value: knownIn({ kind: "struct", of: struct }, value, "", unknown), unknown };
 }

@@ -1,4 +1,5 @@
 import { typeErrorsOf } from "../../../../models/apiserver/kinds/decoding.ts";
+import { invalid as invalidField, notSupported } from "../../../../models/apiserver/kinds/fields.ts";
 import { canonical } from "../../../../models/apiserver/kinds/stored/forms.ts";
 import { wrongName } from "../../../../models/apiserver/rest/sent.ts";
 import { isObject } from "../../../../models/kernel/index.ts";
@@ -10,12 +11,12 @@ import { renderPath } from "../../../engine/harness/suite/schema.ts";
 import { parseYaml } from "../manifests/yaml.ts";
 import { BODY_BYTES_MAX, BODY_TYPES, parseBody } from "./bodies.ts";
 import { storedVersion, toStoredVersion } from "./conversions.ts";
-import type { KindName } from "./discovery/resources.ts";
-import { duplicateFields, fieldsInOrder, mayRepeatFields } from "./duplicates.ts";
+import { apiVersionOf, type KindName } from "./discovery/resources.ts";
+import { fieldsInOrder, mayRepeatFields } from "./duplicates.ts";
 import { type HttpRequest, headerOf } from "./http.ts";
-import type { ResourcePath } from "./resource-paths.ts";
-import { notSupported, StatusError } from "./status-errors.ts";
-import { pruneUnknownFields } from "./unknown-fields.ts";
+import { kindAt, type ResourcePath } from "./resource-paths.ts";
+import { invalidOption, StatusError } from "./status-errors.ts";
+import { withoutUnknownFields } from "./unknown-fields.ts";
 
 /** The content of a body, and the warnings about it for the client. */
 export interface WriteBody<T> {
@@ -67,18 +68,12 @@ export function bodyOf(http: HttpRequest): unknown {
   }
 }
 
-/** Returns the kind that the body of a request to this path must have. */
-function kindAt({ resource, subresource }: ResourcePath): KindName {
-  const part = resource.subresources.find(({ name }) => name === subresource);
-  return part?.kind ?? { group: resource.group, version: resource.version, kind: resource.kind };
-}
-
 /** The object in the body. Its kind and version may be left out, unless it is a custom resource. */
 export function objectInBody(http: HttpRequest, query: URLSearchParams, place: ResourcePath): WriteBody<KubeObject> {
   const body = bodyOf(http);
   if (!isObject(body)) throw new StatusError(badRequest("the body of the request has to be an object"));
   const wanted = kindAt(place);
-  const apiVersion = wanted.group === "" ? wanted.version : `${wanted.group}/${wanted.version}`;
+  const apiVersion = apiVersionOf(wanted);
   const given = { apiVersion: body["apiVersion"] || apiVersion, kind: body["kind"] || wanted.kind };
   if (given.apiVersion !== apiVersion && given.kind === wanted.kind) {
     const text = `the API version in the data (${given.apiVersion}) does not match the expected API version (${apiVersion})`;
@@ -95,17 +90,9 @@ export function objectInBody(http: HttpRequest, query: URLSearchParams, place: R
   if (!isObject(metadata)) throw new StatusError(badRequest("metadata has to be an object"));
   // The name is missing if the server has to make one. A request for a token needs none.
   const named = { ...metadata, name: metadata["name"] ?? (place.subresource === "token" ? place.name : "") };
-  const { value, unknown } = pruneUnknownFields(wanted, schemaAt(place), {
-    ...body,
-    ...given,
-    metadata: named,
-  } as unknown as Json);
-  const warnings = warningsFor(
-    http,
-    unknown,
-    directiveIn(query, http.method === "PUT" ? "UpdateOptions" : "CreateOptions"),
-    (text) => unreadable(wanted, wanted, text),
-  );
+  const { value, unknown } = withoutUnknownFields(place, { ...body, ...given, metadata: named } as unknown as Json);
+  const directive = directiveIn(query, http.method === "PUT" ? "UpdateOptions" : "CreateOptions");
+  const warnings = warningsFor(http, unknown, directive, (text) => unreadable(wanted, wanted, text));
   const object = value as unknown as KubeObject;
   const error = mistypedIn(apiVersion, value) ?? canonical(object).unparsed[0];
   if (error !== undefined) throw new StatusError(unreadable(wanted, wanted, error));
@@ -134,10 +121,6 @@ function mistypedIn(apiVersion: string, value: Json): string | undefined {
   return errors[0]?.message;
 }
 
-function schemaAt({ resource, subresource }: ResourcePath) {
-  return subresource === "scale" ? undefined : resource.defined?.schema;
-}
-
 /** The patch in the body, in the version in which the API server has the object. */
 export function patchInBody(
   http: HttpRequest,
@@ -149,14 +132,11 @@ export function patchInBody(
   const directive = directiveIn(query, "PatchOptions");
   if (type === "json") return { value: operationsIn(body).map((one) => storedOperation(place, one)), warnings: [] };
   if (!isObject(body)) throw new StatusError(badRequest("the body of the request has to be an object"));
-  const wanted = kindAt(place);
-  const { value, unknown } = pruneUnknownFields(wanted, schemaAt(place), body as Json);
+  const { value, unknown } = withoutUnknownFields(place, body as Json);
   if (type === "apply")
     return { value: applyIn(place, value, unknown), warnings: repeatedKeyWarnings(http, directive) };
-  const warnings = warningsFor(http, unknown, directive, (text) => {
-    const message = `Invalid value: ${JSON.stringify(JSON.stringify(body))}: ${text}`;
-    return invalid("", "", "", [{ field: "patch", reason: "FieldValueInvalid", message }]);
-  });
+  const refusal = (text: string) => invalid("", "", "", [invalidField("patch", JSON.stringify(body), text)]);
+  const warnings = warningsFor(http, unknown, directive, refusal);
   return { value: toStoredVersion(place.resource, value), warnings };
 }
 
@@ -203,8 +183,8 @@ function storedOperation({ resource }: ResourcePath, operation: Operation): Oper
 function applyIn(place: ResourcePath, value: Json, unknown: readonly string[]): Json {
   const { resource } = place;
   const config = value as unknown as KubeObject;
-  const { group, version, kind } = kindAt(place);
-  if (config.apiVersion !== (group === "" ? version : `${group}/${version}`) || config.kind !== kind)
+  const wanted = kindAt(place);
+  if (config.apiVersion !== apiVersionOf(wanted) || config.kind !== wanted.kind)
     throw new StatusError(badRequest(`invalid object type: ${typeName(config.apiVersion, config.kind)}`));
   const mistyped = mistypedIn(config.apiVersion, value);
   const errors = unknown.map((field) => `.${field}: field not declared in schema`);
@@ -216,7 +196,7 @@ function applyIn(place: ResourcePath, value: Json, unknown: readonly string[]): 
     throw new StatusError(failure("", 500, `failed to create typed patch object (${what}): ${text}`));
   }
   const named = { ...config, metadata: config.metadata ?? {} };
-  return (kind === resource.kind ? toStoredVersion(resource, named) : named) as unknown as Json;
+  return (wanted.kind === resource.kind ? toStoredVersion(resource, named) : named) as unknown as Json;
 }
 
 /** A kind with its version as Go prints it: `apps/v1, Kind=Deployment`, `/v1, Kind=Pod`. */
@@ -233,7 +213,7 @@ const DIRECTIVES: readonly string[] = ["Ignore", "Strict", "Warn"] satisfies Dir
 function directiveIn(query: URLSearchParams, options: string): Directive {
   const directive = query.get("fieldValidation") || "Warn";
   if (DIRECTIVES.includes(directive)) return directive as Directive;
-  throw notSupported(options, "fieldValidation", directive, ["", ...DIRECTIVES]);
+  throw invalidOption(options, notSupported("fieldValidation", directive, ["", ...DIRECTIVES]));
 }
 
 function isJson(http: HttpRequest): boolean {
@@ -248,7 +228,7 @@ function isJson(http: HttpRequest): boolean {
 function repeatedKeys(http: HttpRequest): string | null {
   if (!contentType(http).endsWith("yaml")) return null;
   const text = Buffer.from(http.body, "latin1").toString();
-  if (isJson(http) && duplicateFields(text).length === 0) return null;
+  if (isJson(http) && !fieldsInOrder(text).some(({ isRepeated }) => isRepeated)) return null;
   const lines = parseYaml(text).repeated.map(({ at, path }) => {
     return `  line ${text.slice(0, at).split("\n").length}: key ${JSON.stringify(path.at(-1))} already set in map`;
   });

@@ -1,4 +1,5 @@
 import { isObject } from "../../../../models/kernel/index.ts";
+import type { KubeObject } from "../../../../models/machinery/kinds/index.ts";
 import { parseApiVersion } from "../../../../models/machinery/resources.ts";
 import type { ServedResource } from "../http/discovery/resources.ts";
 import { parseValue } from "../manifests/documents.ts";
@@ -22,6 +23,10 @@ interface Target {
   readonly namespace: string;
 }
 
+function targetOf(resource: ServedResource, object: KubeObject): Target {
+  return { ...nameOf(resource, object), resource };
+}
+
 function targetsOf(given: ParsedCommand, words: readonly string[]): readonly Target[] {
   const picked = parseResourceArgs(given.view, words);
   return picked.flatMap(({ resource, names }) => {
@@ -29,10 +34,7 @@ function targetsOf(given: ParsedCommand, words: readonly string[]): readonly Tar
       return names.map((name) => ({ resource, name, namespace: namespaceFor(resource, given.flags) }));
     if (given.flags.text("selector") === null && !given.flags.isOn("all"))
       throw new CommandError("error: resource(s) were provided, but no name was specified");
-    return selectObjects(given, { resource, names }).objects.map((object) => ({
-      ...nameOf(resource, object),
-      resource,
-    }));
+    return selectObjects(given, { resource, names }).objects.map((object) => targetOf(resource, object));
   });
 }
 
@@ -55,17 +57,10 @@ function steps(all: readonly CommandStep[]): CommandResult {
 
 export function kubectlDelete(given: ParsedCommand): CommandResult {
   const { words, flags, view } = given;
-  const inFiles =
-    flags.all("filename").length === 0
-      ? null
-      : objectsInFiles(given).objects.map((object) => {
-          const resource = resolveResource(
-            view,
-            kindName({ kind: object.kind, ...parseApiVersion(object.apiVersion) }),
-          );
-          return { ...nameOf(resource, object), resource };
-        });
-  const targets = inFiles ?? targetsOf(given, words);
+  const inFile = (object: KubeObject) =>
+    targetOf(resolveResource(view, kindName({ kind: object.kind, ...parseApiVersion(object.apiVersion) })), object);
+  const targets =
+    flags.all("filename").length === 0 ? targetsOf(given, words) : objectsInFiles(given).objects.map(inFile);
   const isForced = flags.isOn("force");
   const gracePeriodSeconds = flags.whole("grace-period") ?? (isForced ? 0 : null);
   if (gracePeriodSeconds === 0 && !isForced)
@@ -186,12 +181,10 @@ export function kubectlPatch(given: ParsedCommand): CommandResult {
   const content = parsePatch(flags.text("patch"));
   return steps(
     targetsOf(given, given.words).map((target) =>
-      stepFor(
-        target,
-        { kind: "patch", ...fields(target), type, patch: content },
-        (before, after) =>
-          `${kindName(target.resource)}/${target.name} patched${before?.metadata.resourceVersion === after?.metadata.resourceVersion ? " (no change)" : ""}`,
-      ),
+      stepFor(target, { kind: "patch", ...fields(target), type, patch: content }, (before, after) => {
+        const isSame = before?.metadata.resourceVersion === after?.metadata.resourceVersion;
+        return `${kindName(target.resource)}/${target.name} patched${isSame ? " (no change)" : ""}`;
+      }),
     ),
   );
 }

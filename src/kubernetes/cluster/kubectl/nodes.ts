@@ -1,5 +1,5 @@
 import type { Node, Pod, Taint } from "../../../../models/machinery/kinds/index.ts";
-import { controllerOf } from "../../../../models/machinery/meta.ts";
+import { controllerOf, keyOf } from "../../../../models/machinery/meta.ts";
 import { isPodTerminal } from "../../../../models/machinery/pods.ts";
 import { notFound, resolveResource } from "./resources.ts";
 import { CommandError, type CommandResult, type CommandStep, type ParsedCommand } from "./types.ts";
@@ -52,7 +52,7 @@ export function kubectlDrain(given: ParsedCommand): CommandResult {
     ],
   ] as const;
   const refused = refusals.flatMap(([flag, found, why]) =>
-    flags.isOn(flag) || found.length === 0 ? [] : [`cannot delete ${why}: ${found.map(nameOfPod).join(", ")}`],
+    flags.isOn(flag) || found.length === 0 ? [] : [`cannot delete ${why}: ${found.map(keyOf).join(", ")}`],
   );
   if (refused.length > 0) {
     const reason = refused.length === 1 ? refused[0] : `[${refused.join(", ")}]`;
@@ -61,17 +61,13 @@ export function kubectlDrain(given: ParsedCommand): CommandResult {
   }
   const timeoutMs = Math.ceil(1000 * (flags.seconds("timeout") ?? 0));
   const gracePeriodSeconds = flags.whole("grace-period") ?? -1;
-  const evicted = others.map((pod) => `evicting pod ${nameOfPod(pod)}`);
+  const evicted = others.map((pod) => `evicting pod ${keyOf(pod)}`);
   const step: CommandStep = {
     command: { kind: "drain", node, gracePeriodSeconds, timeoutMs },
     about: aboutNode(node),
     says: () => `node/${node} drained`,
   };
   return { kind: "steps", text: [`node/${node} cordoned`, ...evicted].join("\n"), steps: [step] };
-}
-
-function nameOfPod({ metadata }: Pod): string {
-  return `${metadata.namespace}/${metadata.name}`;
 }
 
 const EFFECTS = ["NoSchedule", "PreferNoSchedule", "NoExecute"] as const;

@@ -1,16 +1,15 @@
+import type { ObjectName } from "../../../../models/kubectl/types.ts";
 import type { KubeObject } from "../../../../models/machinery/kinds/index.ts";
-import type { ResourceInfo } from "../../../../models/machinery/resources.ts";
+import { DEFINITIONS, type ResourceInfo } from "../../../../models/machinery/resources.ts";
 import { matchesLabels, parseLabelSelector } from "../../../../models/machinery/selectors.ts";
 import { nearestName } from "../../../engine/narration/nearest.ts";
 import { BUILT_IN_RESOURCES, customResources, type ServedResource } from "../http/discovery/resources.ts";
 import type { Flags } from "./flags.ts";
-import { CommandError, type KubectlContext, type ObjectName, type ParsedCommand } from "./types.ts";
-
-export const CRD_RESOURCE = "customresourcedefinitions.apiextensions.k8s.io";
+import { CommandError, type KubectlContext, type ParsedCommand } from "./types.ts";
 
 /** All resources that a cluster can list, in the order of its API. */
 export function resourcesOf(view: Pick<KubectlContext, "objects">): readonly ServedResource[] {
-  const all = [...BUILT_IN_RESOURCES, ...customResources(view.objects(CRD_RESOURCE))];
+  const all = [...BUILT_IN_RESOURCES, ...customResources(view.objects(DEFINITIONS))];
   const names = new Set<string>();
   return all.filter(({ name, verbs }) => verbs.includes("list") && names.size < names.add(name).size);
 }

@@ -1,10 +1,10 @@
+import type { ObjectName } from "../../../../models/kubectl/types.ts";
 import { findCondition } from "../../../../models/machinery/conditions.ts";
 import type {
   ControllerRevision,
   DaemonSet,
   Deployment,
   KubeObject,
-  ReplicaSet,
   StatefulSet,
 } from "../../../../models/machinery/kinds/index.ts";
 import { isControlledBy } from "../../../../models/machinery/meta.ts";
@@ -13,22 +13,23 @@ import type { KubectlCommand } from "../system/requests.ts";
 import { alignColumns } from "./align.ts";
 import { revisionOf } from "./describe/workloads.ts";
 import { kindName, nameOf, selectObject } from "./resources.ts";
-import { CommandError, type CommandResult, type ObjectName, type OutputStream, type ParsedCommand } from "./types.ts";
+import { CommandError, type CommandResult, type OutputStream, type ParsedCommand } from "./types.ts";
 
 const KINDS = ["Deployment", "StatefulSet", "DaemonSet"];
+/** The subcommands, each with the word that reports its success. */
+const VERBS = {
+  status: "",
+  history: "",
+  restart: "restarted",
+  undo: "rolled back",
+  pause: "paused",
+  resume: "resumed",
+};
 
 /** kubectl rollout status, history, restart, undo, pause and resume. */
 export function kubectlRollout(given: ParsedCommand): CommandResult {
   const [what = "", ...words] = given.words;
-  const verbs = {
-    status: "",
-    history: "",
-    restart: "restarted",
-    undo: "rolled back",
-    pause: "paused",
-    resume: "resumed",
-  };
-  if (!Object.hasOwn(verbs, what)) throw new CommandError(`error: expected rollout ${Object.keys(verbs).join(", ")}`);
+  if (!Object.hasOwn(VERBS, what)) throw new CommandError(`error: expected rollout ${Object.keys(VERBS).join(", ")}`);
   const { resource, object } = selectObject(given, words);
   if (!KINDS.includes(object.kind))
     throw new CommandError(`error: no rollout has been implemented for "${kindName(resource)}"`);
@@ -42,7 +43,7 @@ export function kubectlRollout(given: ParsedCommand): CommandResult {
       : what === "undo"
         ? { kind: "rolloutUndo", ...about, toRevision }
         : { kind: "rolloutPause", ...about, paused: what === "pause" };
-  const says = () => `${kindName(resource)}/${about.name} ${verbs[what as keyof typeof verbs]}`;
+  const says = () => `${kindName(resource)}/${about.name} ${VERBS[what as keyof typeof VERBS]}`;
   return { kind: "steps", text: "", steps: [{ command, about, says }] };
 }
 
@@ -118,16 +119,11 @@ function progressOfStatefulSet({ metadata: { generation = 0 }, spec, status }: S
 }
 
 function historyOf({ view }: ParsedCommand, object: KubeObject): string {
-  const revisions =
-    object.kind === "Deployment"
-      ? view
-          .objects<ReplicaSet>("replicasets")
-          .filter((set) => isControlledBy(set, object))
-          .map((set) => ({ number: revisionOf(set), metadata: set.metadata }))
-      : view
-          .objects<ControllerRevision>("controllerrevisions")
-          .filter((one) => isControlledBy(one, object))
-          .map(({ revision, metadata }) => ({ number: revision, metadata }));
+  const isDeployment = object.kind === "Deployment";
+  const revisions = view
+    .objects<ControllerRevision>(isDeployment ? "replicasets" : "controllerrevisions")
+    .filter((one) => isControlledBy(one, object))
+    .map((one) => ({ number: isDeployment ? revisionOf(one) : one.revision, metadata: one.metadata }));
   const rows = revisions
     .toSorted((a, b) => a.number - b.number)
     .map(({ number, metadata }) => `${number}\t${metadata.annotations?.[CHANGE_CAUSE_ANNOTATION] ?? "<none>"}`);

@@ -1,4 +1,5 @@
 import type { Micros } from "../../../../models/kernel/index.ts";
+import type { ObjectName } from "../../../../models/kubectl/types.ts";
 import type { ResourceName } from "../../../../models/machinery/api.ts";
 import type { KubeObject } from "../../../../models/machinery/kinds/index.ts";
 import type { KubectlCommand } from "../system/requests.ts";
@@ -12,13 +13,6 @@ export interface KubectlContext {
   objects<O extends KubeObject = KubeObject>(resource: ResourceName): readonly O[];
   /** The text of a file for `-f`; null: there is none. */
   file(path: string): string | null;
-}
-
-/** Names an object. `namespace` is empty if the object has none. */
-export interface ObjectName {
-  readonly resource: ResourceName;
-  readonly namespace: string;
-  readonly name: string;
 }
 
 /**

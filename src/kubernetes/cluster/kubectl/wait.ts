@@ -1,4 +1,3 @@
-import { findCondition } from "../../../../models/machinery/conditions.ts";
 import type { Condition, KubeObject } from "../../../../models/machinery/kinds/index.ts";
 import { kindName, parseResourceArgs, selectObjects } from "./resources.ts";
 import { CommandError, type CommandResult, type ParsedCommand } from "./types.ts";
@@ -31,20 +30,15 @@ export function kubectlWait(given: ParsedCommand): CommandResult {
         const isMet = ({ resource, uid }: (typeof awaited)[number]) => {
           const object = now.objects<WithStatus>(resource.name).find(({ metadata }) => metadata.uid === uid);
           if (type === undefined) return object === undefined;
-          const conditions = object?.status?.conditions;
-          const name = conditions?.find((one) => one.type.toLowerCase() === type.toLowerCase())?.type ?? type;
-          return findCondition(conditions, name)?.status.toLowerCase() === status.toLowerCase();
+          const condition = object?.status?.conditions?.find((one) => one.type.toLowerCase() === type.toLowerCase());
+          return condition?.status.toLowerCase() === status.toLowerCase();
         };
         const met = left.filter(isMet);
         left = left.filter((one) => !met.includes(one));
         const lines = met.map(({ resource, name }) => `${kindName(resource)}/${name} condition met`);
         const isLate = left.length > 0 && now.wallUs >= endUs;
-        if (isLate)
-          lines.push(
-            ...left.map(
-              ({ resource, name }) => `error: timed out waiting for the condition on ${resource.plural}/${name}`,
-            ),
-          );
+        for (const { resource, name } of isLate ? left : [])
+          lines.push(`error: timed out waiting for the condition on ${resource.plural}/${name}`);
         return { text: lines.join("\n"), hasEnded: left.length === 0 || isLate };
       },
     },

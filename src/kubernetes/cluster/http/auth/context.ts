@@ -33,7 +33,7 @@ export function administrator(name: UserName): UserInfo {
  * Returns a caller with administrator rights, for a server that does no authentication or authorisation and has no
  * service accounts or roles.
  */
-export function uncheckedCaller(name: UserName, wallUs: Micros = 0): Caller {
+export function uncheckedCaller(name: UserName): Caller {
   const objects: ObjectReader = { get: () => null, list: () => [] };
-  return { user: administrator(name), auth: { objects, wallUs, key: hashKey(""), staticUser: () => null } };
+  return { user: administrator(name), auth: { objects, wallUs: 0, key: hashKey(""), staticUser: () => null } };
 }

@@ -24,7 +24,7 @@ export function authorizedCaller(auth: AuthContext, http: HttpRequest, access: A
 
 /** The bearer token of a request, or empty. */
 export function bearerTokenOf(http: Pick<HttpRequest, "headers">): string {
-  return /^\s*bearer (\S+)/i.exec(headerOf(http as HttpRequest, "authorization"))?.[1] ?? "";
+  return /^\s*bearer (\S+)/i.exec(headerOf(http, "authorization"))?.[1] ?? "";
 }
 
 function senderOf(auth: AuthContext, http: HttpRequest): UserInfo {

@@ -1,7 +1,6 @@
 /** Finds the user of a bearer token (kubernetes pkg/serviceaccount, jwt.go, claims.go and legacy.go). */
 import { listed } from "../../../../../models/apiserver/authorization/escalation.ts";
-import type { Micros } from "../../../../../models/kernel/index.ts";
-import { isObject } from "../../../../../models/kernel/index.ts";
+import { isObject, type Micros } from "../../../../../models/kernel/index.ts";
 import { base64 } from "../../../../../models/machinery/base64.ts";
 import type { KubeObject, StringMap } from "../../../../../models/machinery/kinds/index.ts";
 import { notFound } from "../../../../../models/machinery/status.ts";

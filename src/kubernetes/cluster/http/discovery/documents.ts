@@ -127,7 +127,7 @@ function aggregated(http: HttpRequest, groups: readonly Group[]): HttpResponse |
 }
 
 function discovered(resource: ServedResource): object {
-  const { plural, singular, namespaced, verbs, shortNames, categories, subresources } = resource;
+  const { plural, singular, namespaced, verbs, subresources } = resource;
   const parts = subresources.map(({ name, kind, verbs }) => ({ subresource: name, responseKind: kind, verbs }));
   return {
     resource: plural,
@@ -135,10 +135,13 @@ function discovered(resource: ServedResource): object {
     scope: namespaced ? "Namespaced" : "Cluster",
     singularResource: singular,
     verbs,
-    ...(shortNames.length === 0 ? {} : { shortNames }),
-    ...(categories.length === 0 ? {} : { categories }),
+    ...aliasesOf(resource),
     ...(parts.length === 0 ? {} : { subresources: parts }),
   };
+}
+
+function aliasesOf({ shortNames, categories }: ServedResource): object {
+  return { ...(shortNames.length > 0 && { shortNames }), ...(categories.length > 0 && { categories }) };
 }
 
 // ---- One version of a group
@@ -147,17 +150,9 @@ function resourceList(groupVersion: string, all: readonly ServedResource[]): Htt
   const own = all.filter(({ apiVersion }) => apiVersion === groupVersion);
   if (own.length === 0) return null;
   const resources = own.flatMap((resource) => {
-    const { plural, singular, namespaced, kind, verbs, shortNames, categories, group, version } = resource;
+    const { plural, singular, namespaced, kind, verbs, group, version } = resource;
     return [
-      {
-        name: plural,
-        singularName: singular,
-        namespaced,
-        kind,
-        verbs,
-        ...(shortNames.length === 0 ? {} : { shortNames }),
-        ...(categories.length === 0 ? {} : { categories }),
-      },
+      { name: plural, singularName: singular, namespaced, kind, verbs, ...aliasesOf(resource) },
       ...resource.subresources.map((part) => ({
         name: `${plural}/${part.name}`,
         singularName: "",

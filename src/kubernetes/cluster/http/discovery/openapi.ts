@@ -1,10 +1,10 @@
-import { type Definition, type Schema, versionOf } from "../../../../../models/apiserver/kinds/custom/schema.ts";
+import { versionOf } from "../../../../../models/apiserver/kinds/custom/schema.ts";
 import { structNamed, structOfKind } from "../../../../../models/machinery/types/index.ts";
 import { type HttpResponse, jsonResponse } from "../http.ts";
 import { publishedSchema } from "./openapi-custom.ts";
 import { OPENAPI_PROTOBUF, openapiProtobuf } from "./openapi-protobuf.ts";
 import { type JsonSchema, SchemaCollector } from "./openapi-schemas.ts";
-import { BUILT_IN_RESOURCES, type ServedResource } from "./resources.ts";
+import { apiVersionOf, BUILT_IN_RESOURCES, type KindName, type ServedResource } from "./resources.ts";
 
 /**
  * Returns the document at a path below `/openapi`, or null if there is none. OpenAPI 3 has one document per group
@@ -16,7 +16,7 @@ import { BUILT_IN_RESOURCES, type ServedResource } from "./resources.ts";
 export function openapiDocument(
   parts: readonly string[],
   custom: readonly ServedResource[],
-  accept = "",
+  accept: string,
 ): HttpResponse | null {
   const [version, ...rest] = parts;
   const all = [...BUILT_IN_RESOURCES, ...custom];
@@ -72,41 +72,40 @@ function version2(custom: readonly ServedResource[], isProtobuf: boolean): HttpR
 function schemasOf(resources: readonly ServedResource[], prefix: string): Readonly<Record<string, JsonSchema>> {
   const schemas = new SchemaCollector(prefix);
   schemas.reference(structNamed("meta.v1.DeleteOptions"));
-  schemas.reference(structNamed("meta.v1.Status"), kindsIn("", "v1", "Status"));
+  schemas.reference(structNamed("meta.v1.Status"), kindsIn({ group: "", version: "v1", kind: "Status" }));
   for (const resource of resources) {
     const { group, version, kind, apiVersion, defined } = resource;
     if (defined === undefined) {
       const struct = structOfKind(apiVersion, kind);
       if (struct === undefined) continue;
-      const item = schemas.reference(struct, kindsIn(group, version, kind));
-      schemas.all[`${struct.model}List`] = listSchema(schemas, item, group, version, `${kind}List`);
+      const item = schemas.reference(struct, kindsIn(resource));
+      schemas.all[`${struct.model}List`] = listSchema(schemas, item, resource, `${kind}List`);
       for (const { kind: part } of resource.subresources) {
-        const own = structOfKind(part.group === "" ? part.version : `${part.group}/${part.version}`, part.kind);
-        if (own !== undefined) schemas.reference(own, kindsIn(part.group, part.version, part.kind));
+        const own = structOfKind(apiVersionOf(part), part.kind);
+        if (own !== undefined) schemas.reference(own, kindsIn(part));
       }
       continue;
     }
     const models = `${group.split(".").toReversed().join(".")}.${version}`;
-    const paths = versionOf(defined.definition as Definition, apiVersion)?.selectableFields ?? [];
+    const paths = versionOf(defined.definition, apiVersion)?.selectableFields ?? [];
     const fields = paths.map(({ jsonPath = "" }) => ({ fieldPath: jsonPath.slice(1) }));
     const selectable = fields.length === 0 ? {} : { "x-kubernetes-selectable-fields": fields };
-    const schema = publishedSchema(schemas, defined.schema as Schema | undefined);
-    schemas.all[`${models}.${kind}`] = { ...schema, ...kindsIn(group, version, kind), ...selectable };
-    const list = listSchema(schemas, { $ref: `${prefix}${models}.${kind}` }, group, version, defined.listKind);
+    const schema = publishedSchema(schemas, defined.schema);
+    schemas.all[`${models}.${kind}`] = { ...schema, ...kindsIn(resource), ...selectable };
+    const list = listSchema(schemas, { $ref: `${prefix}${models}.${kind}` }, resource, defined.listKind);
     schemas.all[`${models}.${defined.listKind}`] = { ...list, ...selectable };
   }
   return schemas.all;
 }
 
-function kindsIn(group: string, version: string, kind: string): JsonSchema {
+function kindsIn({ group, version, kind }: KindName): JsonSchema {
   return { "x-kubernetes-group-version-kind": [{ group, version, kind }] };
 }
 
 function listSchema(
   schemas: SchemaCollector,
   item: JsonSchema,
-  group: string,
-  version: string,
+  { group, version }: KindName,
   kind: string,
 ): JsonSchema {
   const items = { type: "array", description: "The objects in the list.", items: item };
@@ -115,7 +114,7 @@ function listSchema(
     description: `${kind} is a list of objects of one kind.`,
     properties: { ...schemas.metaFields("ListMeta"), items },
     required: ["items"],
-    ...kindsIn(group, version, kind),
+    ...kindsIn({ group, version, kind }),
   };
 }
 
@@ -160,11 +159,8 @@ function operationsOf(resources: readonly ServedResource[], isVersion2: boolean)
       ...(verbs.includes("create") ? { post: operation("post", own) } : {}),
     };
     if (namespaced && verbs.includes("list")) paths[`${root}/${plural}`] = { get: operation("list", own) };
-    if (verbs.includes("get"))
-      paths[`${collection}/{name}`] = onObject(
-        verbs.filter((verb) => verb !== "create"),
-        own,
-      );
+    const ofObject = verbs.filter((verb) => verb !== "create");
+    if (verbs.includes("get")) paths[`${collection}/{name}`] = onObject(ofObject, own);
     for (const part of subresources) paths[`${collection}/{name}/${part.name}`] = onObject(part.verbs, part.kind);
     // Kubernetes publishes the deprecated paths of watches only for built-in kinds.
     if (defined !== undefined || !verbs.includes("watch")) continue;

@@ -1,4 +1,10 @@
-import { type Definition, isOfBuiltIn, type Names } from "../../../../../models/apiserver/kinds/custom/schema.ts";
+import {
+  type Definition,
+  isOfBuiltIn,
+  type Names,
+  type Schema,
+  storedVersionOf,
+} from "../../../../../models/apiserver/kinds/custom/schema.ts";
 import { findCondition } from "../../../../../models/machinery/conditions.ts";
 import type { KubeObject } from "../../../../../models/machinery/kinds/index.ts";
 import {
@@ -7,7 +13,6 @@ import {
   type ResourceInfo,
   resourceNamed,
 } from "../../../../../models/machinery/resources.ts";
-import type { JsonSchema } from "./openapi-schemas.ts";
 import { TABLE } from "./table.generated.ts";
 
 /** A kind as discovery names it. */
@@ -15,6 +20,10 @@ export interface KindName {
   readonly group: string;
   readonly version: string;
   readonly kind: string;
+}
+
+export function apiVersionOf({ group, version }: KindName): string {
+  return group === "" ? version : `${group}/${version}`;
 }
 
 /** A resource as clients find it: one version of a group, with everything that discovery tells about it. */
@@ -38,13 +47,13 @@ export interface SubresourceInfo {
 }
 
 export interface CustomDefinition {
-  readonly definition: KubeObject;
+  readonly definition: Definition;
   readonly listKind: string;
   /** The version in which the API server has the objects. */
   readonly storedVersion: string;
   /** A string that changes whenever the CustomResourceDefinition changes. */
   readonly revision: string;
-  readonly schema: JsonSchema | undefined;
+  readonly schema: Schema | undefined;
   /** The definition is not established: requests are served, but discovery does not list the resource. */
   readonly isUnlisted?: boolean;
   /** The warning that each request gets, if the version is deprecated. */
@@ -140,7 +149,6 @@ function definedBy(definition: Definition): readonly ServedResource[] {
   if ((isRefused("NamesAccepted") && isRefused("Established")) || isOfBuiltIn(definition)) return [];
   const { group, scope, versions } = spec;
   const names: Names = status?.acceptedNames?.plural ? status.acceptedNames : spec.names;
-  const stored = versions.find(({ storage }) => storage === true) ?? versions[0];
   const { plural, kind, singular = kind.toLowerCase(), shortNames = [], categories = [] } = names;
   const served = versions.filter((version) => version.served === true);
   return served
@@ -171,9 +179,9 @@ function definedBy(definition: Definition): readonly ServedResource[] {
         defined: {
           listKind: names.listKind ?? `${kind}List`,
           definition,
-          storedVersion: `${group}/${stored?.name}`,
+          storedVersion: `${group}/${storedVersionOf(definition)?.name}`,
           revision: `${metadata.uid}/${metadata.resourceVersion}`,
-          schema: schema?.openAPIV3Schema as JsonSchema | undefined,
+          schema: schema?.openAPIV3Schema,
           ...(isRefused("Established") ? { isUnlisted: true } : {}),
           ...(deprecated === true ? { deprecation } : {}),
         },

@@ -1,4 +1,5 @@
 import { jsonpath } from "json-p3";
+import type { Definition } from "../../../../../models/apiserver/kinds/custom/schema.ts";
 import type { KubeObject } from "../../../../../models/machinery/kinds/index.ts";
 import { wallOf } from "../../../../../models/machinery/time.ts";
 import { AGE_COLUMN, NAME_COLUMN } from "./columns.ts";
@@ -6,16 +7,7 @@ import type { Age, Cell, TableColumn } from "./table.ts";
 
 /** A column that a CustomResourceDefinition asks for (`additionalPrinterColumns`). */
 interface PrinterColumn extends Partial<TableColumn> {
-  readonly jsonPath: string;
-}
-
-interface Definition extends KubeObject {
-  readonly spec?: {
-    readonly versions?: readonly {
-      readonly name: string;
-      readonly additionalPrinterColumns?: readonly PrinterColumn[];
-    }[];
-  };
+  readonly jsonPath?: string;
 }
 
 const DEFAULT: readonly PrinterColumn[] = [{ ...AGE_COLUMN, type: "date", jsonPath: ".metadata.creationTimestamp" }];
@@ -29,7 +21,7 @@ const DEFAULT: readonly PrinterColumn[] = [{ ...AGE_COLUMN, type: "date", jsonPa
 export function customTable(definition: KubeObject | undefined, version: string) {
   const { versions = [] } = (definition as Definition | undefined)?.spec ?? {};
   const asked = versions.find(({ name }) => name === version)?.additionalPrinterColumns ?? [];
-  const added = asked.length === 0 ? DEFAULT : asked;
+  const added: readonly PrinterColumn[] = asked.length === 0 ? DEFAULT : asked;
   const columns = added.map(({ name = "", type = "string", format = "", description = "", priority = 0 }) => ({
     name,
     type,
@@ -37,7 +29,7 @@ export function customTable(definition: KubeObject | undefined, version: string)
     description,
     priority,
   }));
-  const finders = added.map(({ jsonPath }) => compileJsonPath(jsonPath));
+  const finders = added.map(({ jsonPath }) => compileJsonPath(jsonPath!));
   return {
     columns: [NAME_COLUMN, ...columns],
     cells: (object: KubeObject, age: Age): readonly Cell[] => [

@@ -5,13 +5,14 @@ import type {
   Pod,
   Time,
 } from "../../../../../models/machinery/kinds/index.ts";
-import { isPodTerminal, isSidecar } from "../../../../../models/machinery/pods.ts";
+import { isPodTerminating, isSidecar } from "../../../../../models/machinery/pods.ts";
 import type { Age, Cell, TableRow } from "./table.ts";
 
 /** The cells of a pod (kubernetes pkg/printers/internalversion/printers.go, printPod). */
 export function podCells(pod: Pod, age: Age): readonly Cell[] {
   const { spec, status = {} } = pod;
-  const { ready, total, reason, restarts } = summaryOf(pod);
+  const { ready, reason, restarts } = summaryOf(pod);
+  const total = spec.containers.length + (spec.initContainers ?? []).filter(isSidecar).length;
   const gates = spec.readinessGates ?? [];
   const open = gates.filter(({ conditionType }) => isConditionTrue(status.conditions, conditionType)).length;
   const isRecent = restarts.count > 0 && restarts.last !== "";
@@ -54,26 +55,22 @@ function added({ count, last }: Restarts, { restartCount, lastState }: Container
 
 interface Summary {
   readonly ready: number;
-  readonly total: number;
   /** The text of the column `Status`. */
   readonly reason: string;
   readonly restarts: Restarts;
 }
 
 function summaryOf(pod: Pod): Summary {
-  const { metadata, spec, status = {} } = pod;
+  const { metadata, status = {} } = pod;
   const isGated = findCondition(status.conditions, "PodScheduled")?.reason === "SchedulingGated";
   const phase = isGated ? "SchedulingGated" : status.reason || (status.phase ?? "");
-  const sidecars = (spec.initContainers ?? []).filter(isSidecar).length;
   const before = initialization(pod);
   const isInitialized = before.reason === null || isConditionTrue(status.conditions, "Initialized");
   const main = isInitialized ? running(pod, before.reason ?? phase, before.ofSidecars) : null;
   const isLost = metadata.deletionTimestamp !== undefined && status.reason === "NodeLost";
-  const isLeaving = metadata.deletionTimestamp !== undefined && !isPodTerminal(pod);
   return {
     ready: before.ready + (main?.ready ?? 0),
-    total: spec.containers.length + sidecars,
-    reason: isLost ? "Unknown" : isLeaving ? "Terminating" : (main?.reason ?? before.reason ?? phase),
+    reason: isLost ? "Unknown" : isPodTerminating(pod) ? "Terminating" : (main?.reason ?? before.reason ?? phase),
     restarts: main?.restarts ?? before.restarts,
   };
 }
@@ -111,7 +108,7 @@ function initialization({ spec, status = {} }: Pod) {
 /**
  * Summarizes a pod's regular containers. If several give a reason for the status, the first container's reason wins.
  */
-function running({ status = {} }: Pod, phase: string, ofSidecars: Restarts): Omit<Summary, "total"> {
+function running({ status = {} }: Pod, phase: string, ofSidecars: Restarts): Summary {
   let reason = phase;
   let failure = "";
   let restarts = ofSidecars;

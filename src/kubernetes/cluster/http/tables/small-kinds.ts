@@ -1,3 +1,4 @@
+import type { Policy, PolicyBinding } from "../../../../../models/apiserver/admission/dynamic/types.ts";
 import type { VolumeAttachment } from "../../../../../models/machinery/attachments.ts";
 import { findCondition } from "../../../../../models/machinery/conditions.ts";
 import type {
@@ -24,21 +25,6 @@ interface CsiDriver extends KubeObject {
     readonly tokenRequests?: readonly { readonly audience: string }[];
     readonly requiresRepublish?: boolean;
     readonly volumeLifecycleModes?: readonly string[];
-  };
-}
-
-interface AdmissionPolicy extends KubeObject {
-  readonly spec?: {
-    readonly paramKind?: { readonly apiVersion?: string; readonly kind?: string };
-    readonly validations?: readonly object[];
-    readonly mutations?: readonly object[];
-  };
-}
-
-interface AdmissionPolicyBinding extends KubeObject {
-  readonly spec?: {
-    readonly policyName?: string;
-    readonly paramRef?: { readonly name?: string; readonly namespace?: string; readonly selector?: LabelSelector };
   };
 }
 
@@ -104,12 +90,14 @@ function roleBindingCells({ roleRef, subjects = [] }: Partial<RoleBinding>): rea
   return [`${roleRef?.kind ?? ""}/${roleRef?.name ?? ""}`, ...names.map((some) => some.join(", "))];
 }
 
-function policyCells({ spec: { paramKind, validations, mutations } = {} }: AdmissionPolicy): readonly Cell[] {
+function policyCells({ spec }: Partial<Policy>): readonly Cell[] {
+  const { paramKind, validations, mutations } = spec ?? {};
   const params = paramKind === undefined ? "<unset>" : `${paramKind.apiVersion ?? ""}/${paramKind.kind ?? ""}`;
   return [(validations ?? mutations ?? []).length, params];
 }
 
-function policyBindingCells({ spec: { policyName, paramRef } = {} }: AdmissionPolicyBinding): readonly Cell[] {
+function policyBindingCells({ spec }: Partial<PolicyBinding>): readonly Cell[] {
+  const { policyName, paramRef } = spec ?? {};
   const named = paramRef?.name ? `${paramRef.namespace || "*"}/${paramRef.name}` : "<unset>";
   return [policyName ?? "", paramRef?.selector === undefined ? named : goText(paramRef.selector)];
 }

@@ -1,11 +1,5 @@
-import type {
-  EndpointSlice,
-  Event,
-  KubeObject,
-  Node,
-  Pod,
-  Service,
-} from "../../../../../models/machinery/kinds/index.ts";
+import type { EndpointSlice, Event, KubeObject, Service } from "../../../../../models/machinery/kinds/index.ts";
+import { ownField } from "../../../../../models/machinery/meta.ts";
 import { SERVICE_NAME_LABEL } from "../../../../../models/machinery/well-known.ts";
 import { agesAt, labelsText } from "../../http/tables/index.ts";
 import { parseResourceArgs, selectObjects } from "../resources.ts";
@@ -32,7 +26,7 @@ export function kubectlDescribe(given: ParsedCommand): CommandResult {
           )
         : [];
     const shown = [...objects, ...like].map((object) => {
-      const sheet = sheetOf(object, view);
+      const sheet = ownField(DESCRIBERS, object.kind)?.(object as never, view) ?? describeFields(object);
       describeEvents(sheet, object, view);
       return sheet.toString();
     });
@@ -41,29 +35,17 @@ export function kubectlDescribe(given: ParsedCommand): CommandResult {
   return { kind: "printed", text: texts.join("\n\n\n") || "No resources found" };
 }
 
-function sheetOf(object: KubeObject, view: KubectlContext): DescribeWriter {
-  const age = agesAt(view.wallUs);
-  switch (object.kind) {
-    case "Pod":
-      return describePod(object as Pod, age);
-    case "Node":
-      return describeNode(object as Node, view, age);
-    case "Deployment":
-      return workloads.describeDeployment(object as never, view);
-    case "ReplicaSet":
-      return workloads.describeReplicaSet(object as never, view);
-    case "StatefulSet":
-      return workloads.describeStatefulSet(object as never, view);
-    case "DaemonSet":
-      return workloads.describeDaemonSet(object as never, view);
-    case "Job":
-      return workloads.describeJob(object as never);
-    case "Service":
-      return describeService(object as Service, view);
-    default:
-      return describeFields(object);
-  }
-}
+/** The kinds that have a describer of their own. */
+const DESCRIBERS: Readonly<Record<string, (object: never, view: KubectlContext) => DescribeWriter>> = {
+  Pod: describePod,
+  Node: describeNode,
+  Deployment: workloads.describeDeployment,
+  ReplicaSet: workloads.describeReplicaSet,
+  StatefulSet: workloads.describeStatefulSet,
+  DaemonSet: workloads.describeDaemonSet,
+  Job: workloads.describeJob,
+  Service: describeService,
+};
 
 function describeEvents(sheet: DescribeWriter, { metadata }: KubeObject, view: KubectlContext): void {
   const age = agesAt(view.wallUs);

@@ -1,12 +1,12 @@
 import type { Lease, Node, Pod } from "../../../../../models/machinery/kinds/index.ts";
 import { isPodTerminal, podRequests, requestOf } from "../../../../../models/machinery/pods.ts";
 import { formatQuantity, milliValue } from "../../../../../models/machinery/quantity.ts";
+import { agesAt } from "../../http/tables/index.ts";
 import { rolesOf } from "../../http/tables/nodes.ts";
-import type { Age } from "../../http/tables/table.ts";
 import type { KubectlContext } from "../types.ts";
 import { DescribeWriter, dateText } from "./sheet.ts";
 
-export function describeNode(node: Node, view: KubectlContext, age: Age): DescribeWriter {
+export function describeNode(node: Node, view: KubectlContext): DescribeWriter {
   const { metadata, spec = {}, status = {} } = node;
   const sheet = new DescribeWriter();
   sheet.field("Name", metadata.name);
@@ -36,11 +36,11 @@ export function describeNode(node: Node, view: KubectlContext, age: Age): Descri
   sheet.quantities("Capacity", status.capacity);
   sheet.quantities("Allocatable", status.allocatable);
   sheet.some("PodCIDR", spec.podCIDR);
-  describePods(sheet, node, view, age);
+  describePods(sheet, node, view);
   return sheet;
 }
 
-function describePods(sheet: DescribeWriter, node: Node, view: KubectlContext, age: Age): void {
+function describePods(sheet: DescribeWriter, node: Node, view: KubectlContext): void {
   const { allocatable = {} } = node.status ?? {};
   const pods = view
     .objects<Pod>("pods")
@@ -60,7 +60,7 @@ function describePods(sheet: DescribeWriter, node: Node, view: KubectlContext, a
   const rows = pods.map((pod) => {
     const { namespace, name, creationTimestamp } = pod.metadata;
     const { cpu, memory } = used([pod]);
-    return [namespace, name, cpu, memory, age(creationTimestamp)];
+    return [namespace, name, cpu, memory, agesAt(view.wallUs)(creationTimestamp)];
   });
   const head = ["Namespace", "Name", "CPU Requests", "Memory Requests", "Age"];
   sheet.table(`Non-terminated Pods:\t(${pods.length} in total)`, head, rows);

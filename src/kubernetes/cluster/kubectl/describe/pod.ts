@@ -10,9 +10,11 @@ import type {
 } from "../../../../../models/machinery/kinds/index.ts";
 import { controllerOf } from "../../../../../models/machinery/meta.ts";
 import { isPodTerminal, qosClass } from "../../../../../models/machinery/pods.ts";
+import { agesAt } from "../../http/tables/index.ts";
+import type { KubectlContext } from "../types.ts";
 import { DescribeWriter, dateText } from "./sheet.ts";
 
-export function describePod(pod: Pod, age: (time: string) => string): DescribeWriter {
+export function describePod(pod: Pod, view: KubectlContext): DescribeWriter {
   const { metadata, spec, status = {} } = pod;
   const sheet = new DescribeWriter();
   sheet.field("Name", metadata.name);
@@ -26,7 +28,7 @@ export function describePod(pod: Pod, age: (time: string) => string): DescribeWr
   sheet.annotations(metadata.annotations);
   const { deletionTimestamp, deletionGracePeriodSeconds } = metadata;
   if (deletionTimestamp !== undefined && !isPodTerminal(pod)) {
-    sheet.field("Status", `Terminating (lasts ${age(deletionTimestamp)})`);
+    sheet.field("Status", `Terminating (lasts ${agesAt(view.wallUs)(deletionTimestamp)})`);
     sheet.field("Termination Grace Period", `${deletionGracePeriodSeconds ?? 0}s`);
   } else sheet.field("Status", status.phase);
   sheet.some("Reason", status.reason);
@@ -35,7 +37,7 @@ export function describePod(pod: Pod, age: (time: string) => string): DescribeWr
   const owner = controllerOf(pod);
   if (owner !== null) sheet.field("Controlled By", `${owner.kind}/${owner.name}`);
   sheet.some("NominatedNodeName", status.nominatedNodeName);
-  if (spec.initContainers !== undefined && spec.initContainers.length > 0)
+  if (spec.initContainers?.length)
     describeContainers(sheet, "Init Containers", spec.initContainers, status.initContainerStatuses ?? []);
   describeContainers(sheet, "Containers", spec.containers, status.containerStatuses ?? []);
   if ((status.conditions ?? []).length > 0) {
@@ -54,8 +56,7 @@ export function describeTemplate(sheet: DescribeWriter, { metadata, spec }: PodT
   sheet.line("Pod Template:");
   sheet.labels("Labels", metadata?.labels, 1);
   sheet.some("Service Account", spec.serviceAccountName, 1);
-  if (spec.initContainers !== undefined && spec.initContainers.length > 0)
-    describeContainers(sheet, "Init Containers", spec.initContainers, null);
+  if (spec.initContainers?.length) describeContainers(sheet, "Init Containers", spec.initContainers, null);
   describeContainers(sheet, "Containers", spec.containers, null);
   describeVolumes(sheet, spec.volumes ?? [], 1);
   sheet.some("Priority Class Name", spec.priorityClassName, 1);
