@@ -74,9 +74,7 @@ class Compiler {
 
   /** Returns the compiled program for an expression, or its compilation error. Results are cached. */
   program(expression: string, role: Role): Program | string {
-    const key = `${role} ${expression}`;
-    if (!this.#programs.has(key)) this.#programs.set(key, this.#checked(expression, role));
-    return this.#programs.get(key)!;
+    return this.#programs.getOrInsertComputed(`${role} ${expression}`, () => this.#checked(expression, role));
   }
 
   get size(): number {
@@ -115,10 +113,9 @@ const PROGRAMS_MAX = 1000;
 const COMPILERS = new WeakMap<Scope["variables"], Compiler[]>();
 
 function compilerOf(scope: Scope): Compiler {
-  const compilers = COMPILERS.get(scope.variables) ?? [];
+  const compilers = COMPILERS.getOrInsert(scope.variables, []);
   const position = Number(scope.hasParams);
   if ((compilers[position]?.size ?? PROGRAMS_MAX) >= PROGRAMS_MAX) compilers[position] = new Compiler(scope, DYN, DYN);
-  COMPILERS.set(scope.variables, compilers);
   return compilers[position]!;
 }
 
@@ -172,8 +169,7 @@ function activation(compiler: Compiler, inputs: Inputs, hasAuthorizer: boolean) 
   const input = (name: string): Value | undefined => {
     if (name === "variables") return variables;
     if (AUTHORIZER_TYPES.has(name)) return hasAuthorizer ? authorizerValue(name, { decide, user, about }) : undefined;
-    if (!values.has(name)) values.set(name, fromJson(inputs[name as "request"]));
-    return values.get(name);
+    return values.getOrInsertComputed(name, () => fromJson(inputs[name as "request"]));
   };
   const variables: Variables = new Variables(compiler.variables, input);
   return { input, variables };

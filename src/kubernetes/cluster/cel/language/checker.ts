@@ -239,10 +239,8 @@ class Checker {
   /** Returns the types of a generic function's signature with fresh type variables in place of the declared ones. */
   #instantiated(types: readonly Type[], fresh = new Map<string, Type>()): Type[] {
     return types.map((type) => {
-      if (type.kind !== "variable")
-        return type.params.length === 0 ? type : { ...type, params: this.#instantiated(type.params, fresh) };
-      if (!fresh.has(type.name)) fresh.set(type.name, this.#newVariable());
-      return fresh.get(type.name)!;
+      if (type.kind === "variable") return fresh.getOrInsertComputed(type.name, () => this.#newVariable());
+      return type.params.length === 0 ? type : { ...type, params: this.#instantiated(type.params, fresh) };
     });
   }
 

@@ -1,5 +1,8 @@
 /** The values of CEL, with their equality and order (cel-go common/types). An `int` is a bigint, a `double` a number. */
+
+import type { JsonObject } from "../../../../../models/apiserver/kinds/custom/schema.ts";
 import type { Json } from "../../../../../models/machinery/kinds/index.ts";
+import { ownField } from "../../../../../models/machinery/meta.ts";
 import { DURATION, TIMESTAMP } from "./types.ts";
 
 export type Value =
@@ -150,8 +153,6 @@ export class BuiltMap extends MapValue {
   }
 }
 
-export type JsonObject = { readonly [key: string]: Json };
-
 /** A JSON object as a CEL map. Its fields are converted to CEL values lazily, when they are first read. */
 export class JsonMap extends MapValue {
   readonly json: JsonObject;
@@ -175,8 +176,7 @@ export class JsonMap extends MapValue {
 
   get(key: Value): Value | undefined {
     if (typeof key !== "string") return undefined;
-    if (!this.#values.has(key)) this.#values.set(key, this.read(key));
-    return this.#values.get(key);
+    return this.#values.getOrInsertComputed(key, () => this.read(key));
   }
 
   keys(): List {
@@ -184,7 +184,7 @@ export class JsonMap extends MapValue {
   }
 
   protected read(key: string): Value | undefined {
-    const value = Object.hasOwn(this.json, key) ? this.json[key] : undefined;
+    const value = ownField(this.json, key);
     return value === undefined ? undefined : fromJson(value);
   }
 }

@@ -41,11 +41,10 @@ const TYPES: ReadonlyMap<string, Type> = new Map(
   ].map((type) => [type.name, type]),
 );
 
-/**
- * The overloads of all library functions, by name. The map is filled on first use, because most clusters have no
- * expressions.
- */
-const FUNCTIONS = new Map<string, readonly Overload[]>();
+/** The overloads of all library functions, by name. They are built on first use, as most clusters have no expressions. */
+let functions: Environment["functions"] | undefined;
+
+const byName = (overloads: readonly Overload[]) => Map.groupBy(overloads, ({ name }) => name);
 
 /**
  * Returns an environment with Kubernetes' functions and types, and the given variables. `more` adds functions and types
@@ -55,22 +54,10 @@ export function environmentWith(
   variables: Iterable<readonly [string, Type]>,
   more?: { readonly functions: readonly Overload[]; readonly typeNamed: Environment["typeNamed"] },
 ): Environment {
-  if (FUNCTIONS.size === 0)
-    declare(
-      FUNCTIONS,
-      LIBRARIES.flatMap((library) => library()),
-    );
+  functions ??= byName(LIBRARIES.flatMap((library) => library()));
   return {
-    functions: more === undefined ? FUNCTIONS : declare(new Map(FUNCTIONS), more.functions),
+    functions: more === undefined ? functions : byName([...functions.values(), more.functions].flat()),
     variables: new Map(variables),
     typeNamed: (name) => TYPES.get(name) ?? more?.typeNamed(name),
   };
-}
-
-function declare(
-  functions: Map<string, readonly Overload[]>,
-  overloads: readonly Overload[],
-): Environment["functions"] {
-  for (const overload of overloads) functions.set(overload.name, [...(functions.get(overload.name) ?? []), overload]);
-  return functions;
 }

@@ -117,14 +117,8 @@ class RuleCheck {
 }
 
 /** Converts a rule to the fields of Go's internal type, which is how error messages show it. */
-function asInGo({
-  rule = "",
-  message = "",
-  messageExpression = "",
-  reason,
-  fieldPath = "",
-  optionalOldSelf,
-}: Rule): object {
+function asInGo(written: Rule): object {
+  const { rule = "", message = "", messageExpression = "", reason, fieldPath = "", optionalOldSelf } = written;
   return {
     Rule: rule,
     Message: message,

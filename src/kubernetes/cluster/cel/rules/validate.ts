@@ -154,8 +154,7 @@ class Validation {
     const values = new Map<string, Value>();
     const variable = (name: string) => {
       const json = name === "self" ? place.value : old;
-      if (json !== undefined && !values.has(name)) values.set(name, typed(json, seen));
-      return values.get(name);
+      return json === undefined ? undefined : values.getOrInsertComputed(name, () => typed(json, seen));
     };
     for (const rule of compiled.rules) {
       const failure = this.#budget < 0 ? null : this.#run(rule, place, variable);

@@ -34,17 +34,13 @@ const RESOURCES = new WeakMap<Schema, Schema>();
  * them whatever the schema declares (WithTypeAndObjectMeta).
  */
 export function asResource(schema: Schema): Schema {
-  let resource = RESOURCES.get(schema);
-  if (resource === undefined) {
+  return RESOURCES.getOrInsertComputed(schema, () => {
     const { kind, apiVersion, metadata } = schema.properties ?? {};
     const texts = [kind, apiVersion, metadata?.properties?.name, metadata?.properties?.generateName];
+    if (texts.every((field) => field?.type === "string")) return schema;
     const names = { type: "object", properties: { name: TEXT, generateName: TEXT } };
-    resource = texts.every((field) => field?.type === "string")
-      ? schema
-      : { ...schema, properties: { ...schema.properties, kind: TEXT, apiVersion: TEXT, metadata: names } };
-    RESOURCES.set(schema, resource);
-  }
-  return resource;
+    return { ...schema, properties: { ...schema.properties, kind: TEXT, apiVersion: TEXT, metadata: names } };
+  });
 }
 
 /**

@@ -1,17 +1,17 @@
 /** JSON as a CEL value of the type that its schema declares (apiserver cel/common/valuesunstructured.go). */
-import { type Schema, schemaOfOthers } from "../../../../../models/apiserver/kinds/custom/schema.ts";
+import { type JsonObject, type Schema, schemaOfOthers } from "../../../../../models/apiserver/kinds/custom/schema.ts";
 import { isObject } from "../../../../../models/kernel/index.ts";
 import { invalidBase64Offset } from "../../../../../models/machinery/base64.ts";
 import { deepEqual } from "../../../../../models/machinery/equality.ts";
 import { parseLooseDuration } from "../../../../../models/machinery/formats.ts";
 import type { Json } from "../../../../../models/machinery/kinds/index.ts";
+import { ownField } from "../../../../../models/machinery/meta.ts";
 import {
   equals,
   fail,
   fromJson,
   identityOf,
   JsonMap,
-  type JsonObject,
   type List,
   MapValue,
   unordered,
@@ -101,8 +101,7 @@ class TypedMap extends JsonMap {
 
   #schemaOf(name: string): Schema | undefined {
     const { properties } = this.#schema;
-    if (properties === undefined) return schemaOfOthers(this.#schema);
-    return Object.hasOwn(properties, name) ? properties[name] : undefined;
+    return properties === undefined ? schemaOfOthers(this.#schema) : ownField(properties, name);
   }
 
   #keyOf(name: string): string {
@@ -113,7 +112,7 @@ class TypedMap extends JsonMap {
     const isStruct = this.#schema.properties !== undefined;
     const name = isStruct ? propertyNamed(key) : key;
     const schema = this.#schemaOf(name);
-    const json = Object.hasOwn(this.json, name) ? this.json[name] : undefined;
+    const json = ownField(this.json, name);
     return schema === undefined || json === undefined || (isStruct && json === null) ? undefined : typed(json, schema);
   }
 
