@@ -1,9 +1,8 @@
 import type { EndpointSlice, Node, Pod } from "../../../../models/machinery/kinds/index.ts";
-import { hasBackends } from "../../cluster/driver/ingress.ts";
-import { isNodeReady } from "../../cluster/driver/nodes.ts";
-import type { EntryPoint } from "../../cluster/driver/reachability.ts";
-import { slicesOf } from "../../cluster/driver/reachability.ts";
-import { podHealth, type Tone, toneOfShare } from "../../cluster/driver/status.ts";
+import { hasBackends } from "./ingress.ts";
+import { isNodeReady } from "./nodes.ts";
+import { type EntryPoint, slicesOf } from "./reachability.ts";
+import { podHealth, type Tone, toneOfShare } from "./status.ts";
 
 /** The health of a service, node or pod. `gone` means that it no longer exists. */
 export type HealthLevel = Tone | "gone";
@@ -65,9 +64,8 @@ export class StatusRecorder {
 export function nodeStatusOf(node: Node, hasPower: boolean): Status {
   const { name } = node.metadata;
   const cordoned = node.spec?.unschedulable === true ? ", cordoned" : "";
-  if (!hasPower)
-    return { kind: "node", name, tone: "bad", text: isNodeReady(node) ? "lost, still called ready" : "lost" };
   const isReady = isNodeReady(node);
+  if (!hasPower) return { kind: "node", name, tone: "bad", text: isReady ? "lost, still called ready" : "lost" };
   const tone = isReady ? (cordoned === "" ? "good" : "part") : "bad";
   return { kind: "node", name, tone, text: `${isReady ? "ready" : "not ready"}${cordoned}` };
 }

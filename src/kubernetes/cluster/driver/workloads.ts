@@ -13,8 +13,7 @@ import { controllerOf } from "../../../../models/machinery/meta.ts";
 import { sumBy } from "../../../engine/simulator/collections.ts";
 import { desiredPodCount } from "../manifests/index.ts";
 import { attachedDisks, diskOnOtherNode } from "./disks.ts";
-import type { ObjectName } from "./names.ts";
-import { displayName, displayNameOf, objectNameOf } from "./names.ts";
+import { displayName, displayNameOf, type ObjectName, objectNameOf } from "./names.ts";
 import type { ObjectSource } from "./reachability.ts";
 import { podHealth } from "./status.ts";
 

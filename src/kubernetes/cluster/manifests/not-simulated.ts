@@ -68,10 +68,10 @@ type Path = readonly string[];
  * {@link IGNORED_FIELDS}). Pod specs and their lifecycle hooks are located separately. `*` stands for each item of a
  * list.
  */
-const PLACES: Readonly<Record<string, Readonly<Record<string, readonly Path[]>>>> = {
-  CronJob: { CronJobSpec: [["spec"]] },
-  PersistentVolumeClaim: { PersistentVolumeClaimSpec: [["spec"]] },
-  StatefulSet: { PersistentVolumeClaimSpec: [["spec", "volumeClaimTemplates", "*", "spec"]] },
+const PLACES: Readonly<Record<string, Readonly<Record<string, Path>>>> = {
+  CronJob: { CronJobSpec: ["spec"] },
+  PersistentVolumeClaim: { PersistentVolumeClaimSpec: ["spec"] },
+  StatefulSet: { PersistentVolumeClaimSpec: ["spec", "volumeClaimTemplates", "*", "spec"] },
 };
 
 /** A kind or field that is accepted but has no effect. */
@@ -189,8 +189,7 @@ function* structsIn(object: KubeObject): Generator<readonly [struct: string, pat
     yield ["PodSpec", pods];
     for (const list of ["containers", "initContainers"]) yield ["Lifecycle", [...pods, list, "*", "lifecycle"]];
   }
-  for (const [struct, paths] of Object.entries(PLACES[object.kind] ?? {}))
-    for (const path of paths) yield [struct, path];
+  yield* Object.entries(PLACES[object.kind] ?? {});
 }
 
 function ignoredFields(object: KubeObject, struct: string, path: Path): readonly IgnoredField[] {

@@ -18,10 +18,12 @@ export const POD_SPEC_PATHS: Readonly<Record<string, Path>> = {
 
 /** Returns the spec of a Pod, or the spec in a workload's pod template. Returns null if the object has none. */
 export function podSpecOf(object: KubeObject): PodSpec | null {
-  let at: unknown = POD_SPEC_PATHS[object.kind] === undefined ? null : object;
-  for (const name of POD_SPEC_PATHS[object.kind] ?? [])
-    at = (at as Readonly<Record<string, unknown>> | undefined)?.[name];
-  return (at as PodSpec | null | undefined) ?? null;
+  const path = POD_SPEC_PATHS[object.kind];
+  return (path && partAt<PodSpec>(object, path)) ?? null;
+}
+
+function partAt<Part>(object: KubeObject, path: Path): Part | undefined {
+  return path.reduce((at: unknown, name) => (at as Fields | undefined)?.[name], object) as Part | undefined;
 }
 
 /** Returns the number of pods that an object requests. A DaemonSet counts as one pod. */
@@ -38,10 +40,7 @@ export function podSpecFieldOf({ kind }: KubeObject): string {
 
 /** Returns the metadata (labels and annotations) of a Pod, or of a workload's pod template. */
 export function podMetadataOf(object: KubeObject): NonNullable<PodTemplateSpec["metadata"]> {
-  const template = (POD_SPEC_PATHS[object.kind] ?? [])
-    .slice(0, -1)
-    .reduce((at: unknown, name) => (at as Fields | undefined)?.[name], object);
-  return (template as PodTemplateSpec | undefined)?.metadata ?? {};
+  return partAt<PodTemplateSpec>(object, (POD_SPEC_PATHS[object.kind] ?? []).slice(0, -1))?.metadata ?? {};
 }
 
 /** The object with another pod spec. */

@@ -4,7 +4,7 @@ import { strategyFor } from "../../../../models/apiserver/kinds/index.ts";
 import type { FieldError, Strategy } from "../../../../models/apiserver/strategy.ts";
 import { isObject } from "../../../../models/kernel/index.ts";
 import type { KubeObject, OwnerReference } from "../../../../models/machinery/kinds/index.ts";
-import { controllerOf } from "../../../../models/machinery/meta.ts";
+import { controllerOf, keyOf } from "../../../../models/machinery/meta.ts";
 import { parseApiVersion, type ResourceInfo, resourceOfKind } from "../../../../models/machinery/resources.ts";
 import { printable } from "../../../engine/narration/text.ts";
 import { compileRe2 } from "../re2.ts";
@@ -67,6 +67,13 @@ function startReading(ignoredIn: Reading["ignoredIn"], rules = USUAL_RULES): Rea
   return { rules, ignoredIn, objects: [], warnings: [], errors: [], ignored: new Map() };
 }
 
+/** Adds the warnings that concern several objects, and returns the result. */
+function endReading(found: Reading): Manifests {
+  warnOfDuplicates(found);
+  warnOfIgnored(found);
+  return { objects: found.objects, warnings: found.warnings, flaws: found.errors, nothingRuns: nothingRunsOf(found) };
+}
+
 const DEFAULT_NAMESPACE = "default";
 
 /**
@@ -90,9 +97,7 @@ export function readManifests(
     if (object !== null && !isLeftOut(candidate, object, owners, found))
       keepIfValid(candidate, withoutServerFields(object), [], found);
   }
-  warnOfDuplicates(found);
-  warnOfIgnored(found);
-  return { objects: found.objects, warnings: found.warnings, flaws: found.errors, nothingRuns: nothingRunsOf(found) };
+  return endReading(found);
 }
 
 export interface InstallationRules {
@@ -134,22 +139,13 @@ export function readInstallation(
       byIdentity.has(identity(owner.kind, object.metadata.namespace, owner.name));
     if (!isCreated) keepIfValid(candidate, convert(withoutServerFields(object)), [], found);
   }
-  warnOfDuplicates(found);
   const locate: Installation["locate"] = ({ kind, namespace, name }, field = "") => {
     const candidate = byIdentity.get(identity(kind, namespace || undefined, name));
     if (candidate === undefined) return null;
     const { file, line } = placeOf(candidate, field);
     return { file, line };
   };
-  return {
-    objects: found.objects,
-    warnings: found.warnings,
-    flaws: found.errors,
-    nothingRuns: false,
-    stored,
-    locate,
-    namesNamespace: (object) => withNamespace.has(identityOf(object)),
-  };
+  return { ...endReading(found), stored, locate, namesNamespace: (object) => withNamespace.has(identityOf(object)) };
 }
 
 /** Fills in what the installing tool would add: a namespace, and a name for a hook that has only `generateName`. */
@@ -176,9 +172,7 @@ export function readStoredObjects(files: readonly ManifestFile[]): Manifests {
     const object = readObject(candidate, found);
     if (object !== null) keepIfValid(candidate, withDefaults(withoutNulls(object)), statusErrors(object), found);
   }
-  warnOfDuplicates(found);
-  warnOfIgnored(found);
-  return { objects: found.objects, warnings: found.warnings, flaws: found.errors, nothingRuns: false };
+  return { ...endReading(found), nothingRuns: false };
 }
 
 /** Adds an API server's defaults, such as requests from limits, to objects that no server has seen yet. */
@@ -269,11 +263,8 @@ function keepIfValid(candidate: Candidate, given: KubeObject, known: readonly Fi
   for (const error of [...others, ...errors]) found.errors.push(apiDiagnostic(candidate, resource, error));
   if (others.length + errors.length > 0) return;
   found.objects.push(manifestObject(candidate, object));
-  const { namespace, name } = object.metadata;
-  for (const ignored of found.ignoredIn(object)) {
-    const { names } = found.ignored.getOrInsert(ignored.what, { candidate, ignored, names: [] });
-    names.push(namespace === undefined ? name : `${namespace}/${name}`);
-  }
+  for (const ignored of found.ignoredIn(object))
+    found.ignored.getOrInsert(ignored.what, { candidate, ignored, names: [] }).names.push(keyOf(object));
 }
 
 /**
@@ -313,13 +304,11 @@ function shapeErrors(candidate: Candidate): readonly ManifestDiagnostic[] {
   if (metadata !== undefined && metadata !== null && !isObject(metadata))
     return [error("metadata", "metadata: expected a mapping")];
   const { name, generateName } = (metadata ?? {}) as { readonly name?: unknown; readonly generateName?: unknown };
-  if (typeof name === "number" || typeof name === "boolean")
-    return [
-      error(
-        "metadata.name",
-        `${kind}: json: cannot unmarshal ${typeof name === "number" ? "number" : "bool"} into Go struct field ObjectMeta.metadata.name of type string`,
-      ),
-    ];
+  if (typeof name === "number" || typeof name === "boolean") {
+    const type = typeof name === "number" ? "number" : "bool";
+    const message = `json: cannot unmarshal ${type} into Go struct field ObjectMeta.metadata.name of type string`;
+    return [error("metadata.name", `${kind}: ${message}`)];
+  }
   if (typeof name === "string" && name !== "") return [];
   if (typeof generateName === "string" && generateName !== "")
     return [error("metadata.generateName", `from ${generateName}: cannot use generate name with apply`)];

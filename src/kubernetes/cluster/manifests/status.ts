@@ -1,6 +1,8 @@
+import { invalid } from "../../../../models/apiserver/kinds/fields.ts";
 import type { FieldError } from "../../../../models/apiserver/strategy.ts";
 import { isObject } from "../../../../models/kernel/index.ts";
 import type { KubeObject } from "../../../../models/machinery/kinds/index.ts";
+import { valueAt } from "../../../../models/machinery/meta.ts";
 import { quantityError } from "../../../../models/machinery/quantity.ts";
 
 const LISTS = ["capacity", "allocatable"];
@@ -10,17 +12,11 @@ const LISTS = ["capacity", "allocatable"];
  * users edit files by hand.
  */
 export function statusErrors(object: KubeObject): readonly FieldError[] {
-  const { status } = object as KubeObject & { readonly status?: unknown };
-  if (!isObject(status)) return [];
   return LISTS.flatMap((list) => {
-    const amounts = status[list];
-    if (!isObject(amounts)) return [];
-    return Object.keys(amounts).flatMap((name) => quantityErrorAt(`status.${list}[${name}]`, amounts[name]));
+    const amounts = valueAt(object, `.status.${list}`);
+    return Object.entries(isObject(amounts) ? amounts : {}).flatMap(([name, quantity]) => {
+      const message = quantityError(quantity);
+      return message === null ? [] : invalid(`status.${list}[${name}]`, quantity, message);
+    });
   });
-}
-
-function quantityErrorAt(field: string, quantity: unknown): readonly FieldError[] {
-  const message = quantityError(quantity);
-  if (message === null) return [];
-  return [{ field, reason: "FieldValueInvalid", message: `Invalid value: ${JSON.stringify(quantity)}: ${message}` }];
 }

@@ -2,12 +2,11 @@ import type { ClusterTypes } from "../../../../models/cluster/types.ts";
 import { mapDifference, mapEntries } from "../../../../models/kernel/index.ts";
 import type { KubectlTypes } from "../../../../models/kubectl/types.ts";
 import type { KubeObject } from "../../../../models/machinery/kinds/index.ts";
-import { keyFor } from "../../../../models/machinery/meta.ts";
+import { keyFor, keyOf } from "../../../../models/machinery/meta.ts";
 import { resourceOfKind } from "../../../../models/machinery/resources.ts";
 import type { TrafficResult } from "../../../../models/network/types.ts";
 import type { PortRule } from "../../../../models/proxy/types.ts";
 import type { RuntimeContainer } from "../../../../models/runtime/types.ts";
-import type { Decision } from "../../../../models/scheduler/types.ts";
 import type { ReportingState } from "../../../../properties/controllers/events.ts";
 import { type NarratedLine, WEIGHT, type Weight } from "../../../engine/narration/narrator.ts";
 import { formatMicros, joinNames } from "../../../engine/narration/text.ts";
@@ -15,6 +14,15 @@ import { formatMicros, joinNames } from "../../../engine/narration/text.ts";
 type State = ClusterTypes["state"];
 type Of<K extends State["kind"]> = Extract<State, { readonly kind: K }>;
 type Say = (weight: Weight, what: string, about?: readonly string[], more?: Pick<NarratedLine, "alike">) => void;
+
+const NARRATORS: { readonly [K in State["kind"]]?: readonly ((before: Of<K>, after: Of<K>, say: Say) => void)[] } = {
+  controllerManager: [narrateElection],
+  scheduler: [narrateElection, narrateDecision, narrateQueue],
+  kubelet: [narrateWorkers],
+  runtime: [narrateContainers],
+  proxy: [narrateRules],
+  trafficClient: [narrateResults],
+};
 
 /**
  * Returns the trace lines that describe how one step changed a component's state, such as a won election or a
@@ -25,32 +33,7 @@ export function narrateComponentStep(id: string, before: State, after: State): N
   const say: Say = (weight, what, about = [], more = {}) => lines.push({ who: id, what, weight, about, ...more });
   for (const text of (after as ReportingState).errors ?? [])
     say(WEIGHT.detail, `logs an error: ${text}`, text.match(/[\w.-]+\/[\w.-]+/g) ?? []);
-  switch (after.kind) {
-    case "controllerManager":
-      narrateElection(before as typeof after, after, say);
-      break;
-    case "scheduler": {
-      const old = before as typeof after;
-      narrateElection(old, after, say);
-      if (after.lastDecision !== null && after.lastDecision.number !== old.lastDecision?.number)
-        narrateDecision(after.lastDecision, say);
-      narrateQueue(old, after, say);
-      break;
-    }
-    case "kubelet":
-      narrateWorkers(before as typeof after, after, say);
-      break;
-    case "runtime":
-      narrateContainers(before as typeof after, after, say);
-      break;
-    case "proxy":
-      narrateRules(before as typeof after, after, say);
-      break;
-    case "trafficClient":
-      narrateResults(before as typeof after, after, say);
-      break;
-    default:
-  }
+  for (const narrate of NARRATORS[after.kind] ?? []) narrate(before as never, after as never, say);
   return lines;
 }
 
@@ -67,23 +50,20 @@ function narrateElection({ election: before }: Elected, { election: after }: Ele
 }
 
 /** Narrates a scheduling decision: the node that the scheduler chose for a pod, or why it found none. */
-function narrateDecision(result: Decision, say: Say): void {
-  const pod = podKey(result.pod);
+function narrateDecision(before: Of<"scheduler">, { lastDecision: result }: Of<"scheduler">, say: Say): void {
+  if (result === null || result.number === before.lastDecision?.number) return;
+  const pod = keyOf(result.pod.pod);
   const about = [pod, ...result.unschedulablePlugins];
   if (result.node !== "") {
     const others = result.scores.length > 1 ? `, one of ${result.scores.length} that fit` : "";
     say(WEIGHT.change, `chooses ${result.node} for Pod ${pod}${others}`, [...about, result.node]);
     return;
   }
-  const victims = result.victims.map(podKey);
+  const victims = result.victims.map((victim) => keyOf(victim.pod));
   const room = result.nominated === "" ? "" : `; preempts ${joinNames(victims)} on ${result.nominated}`;
   // The rest of the line already says what is preempted.
   const why = result.message.replace(/\.? (no new claims to deallocate|preemption: ).*$/, "");
   say(WEIGHT.change, `finds no node for Pod ${pod}: ${why}${room}`, [...about, result.nominated, ...victims]);
-}
-
-function podKey({ pod }: Decision["pod"]): string {
-  return `${pod.metadata.namespace}/${pod.metadata.name}`;
 }
 
 /** Narrates the unschedulable pods that a step has moved back to the scheduler's active queue. */
@@ -234,9 +214,8 @@ function textWithoutUser(command: KubectlTypes["request"]["command"]): CommandTe
   if (command.kind === "get") return { what: `kubectl get ${command.resource}`, about: [] };
   if (command.kind === "raw")
     return { what: `a request to ${command.request.verb} ${command.request.resource}`, about: [] };
-  const { resource, namespace, name } = command;
-  const key = namespace === "" ? name : `${namespace}/${name}`;
-  const object = `${resource} ${key}`;
+  const key = keyFor(command.namespace, command.name);
+  const object = `${command.resource} ${key}`;
   const about = [key];
   if (command.kind === "scale") return { what: `kubectl scale ${object} --replicas=${command.replicas}`, about };
   if (command.kind === "setImage") return { what: `kubectl set image ${object} ${command.image}`, about };

@@ -98,9 +98,7 @@ export class ClusterNarrator implements Narrator<ClusterTypes> {
     }
     if (input.kind !== "receive") return [];
     const message = input.message as Message;
-    if (message.kind === "apiCall") {
-      this.#pending.set(message.id, { client: input.from, request: message.request });
-    }
+    if (message.kind === "apiCall") this.#pending.set(message.id, { client: input.from, request: message.request });
     if (message.kind === "apiWatchEvents") return this.#watchLines(id, input.from, message.events, before, after, atUs);
     if (message.kind === "apiWatchEnd" && message.status !== null) {
       const what = `ends its watch: ${message.status.code} ${message.status.reason}`;
@@ -166,17 +164,8 @@ export class ClusterNarrator implements Narrator<ClusterTypes> {
       const { what, about } = requestText(message.request);
       const changes = message.request.verb === "update" ? this.#writes.changesTo(message.request.object) : "";
       const text = `${what}${changes}`;
-      return [
-        {
-          who: id,
-          whom: effect.to,
-          what: `asks to ${text}`,
-          request: text,
-          weight: WEIGHT.plumbing,
-          about,
-          call: message.id,
-        },
-      ];
+      const actors = { who: id, whom: effect.to };
+      return [{ ...actors, what: `asks to ${text}`, request: text, weight: WEIGHT.plumbing, about, call: message.id }];
     }
     if (state.kind === "apiServer" && message.kind === "call")
       this.#writes.sent(id, state, message as StoreMessage, atUs);
@@ -198,14 +187,8 @@ export class ClusterNarrator implements Narrator<ClusterTypes> {
     const actors = { who: id, whom: to };
     if (message.kind === "apiCall") {
       const { what, about } = requestText(message.request);
-      return [
-        {
-          ...actors,
-          what: `(lost) ${what}`,
-          weight: isWriteRequest(message.request) ? WEIGHT.change : WEIGHT.detail,
-          about,
-        },
-      ];
+      const weight = isWriteRequest(message.request) ? WEIGHT.change : WEIGHT.detail;
+      return [{ ...actors, what: `(lost) ${what}`, weight, about }];
     }
     if (message.kind === "apiWatchEvents") {
       const names = message.events.map(({ type, object }) => `${type} ${objectLabel(object)}`);

@@ -86,16 +86,14 @@ function waitersFor(
   for (const { id, state, status } of standstill.processes) {
     if (state === null || status !== "up") continue;
     const now = standstill.nowOf(id);
-    const waiter = (worker: string, subject: string, waitsFor: string): Waiter => {
-      return {
-        process: id,
-        worker,
-        subject,
-        object: describeObject(object),
-        about: [key, ...claims],
-        waitsFor: waitsFor + absent,
-      };
-    };
+    const waiter = (worker: string, subject: string, waitsFor: string): Waiter => ({
+      process: id,
+      worker,
+      subject,
+      object: describeObject(object),
+      about: [key, ...claims],
+      waitsFor: waitsFor + absent,
+    });
     if (state.kind === "kubelet" && state.config.node === node)
       ofNodes.push(waiter("", uid, kubeletWait(state, uid, now)));
     if (state.kind === "scheduler" && state.election.leading && node === "")

@@ -176,28 +176,25 @@ function changeText(
   if (before === null) return { what: `create ${name}${describeNewObject(object)}${late}`, weight: WEIGHT.change };
   if (after === null)
     return { what: `delete ${name}: removed${late}`, weight: WEIGHT.change, outcomeOf: `delete ${name}` };
-  if (request !== null && "subresource" in request && request.subresource === "binding")
+  const subresource = request !== null && "subresource" in request ? request.subresource : "";
+  if (subresource === "binding")
     return { what: `bind ${name} to ${(after as Pod).spec.nodeName}${how}${late}`, weight: WEIGHT.change };
   const changes = describeObjectChanges(before, after);
   const more = changes.length > 5 ? `, and ${changes.length - 5} more changes` : "";
-  const outcomeOf = `${verbOf(request)} ${name}${how}`;
+  const outcomeOf = `${verbOf(request?.verb ?? "update", subresource)} ${name}${how}`;
   const what = `${outcomeOf}${changes.length === 0 ? "" : `: ${changes.slice(0, 5).join(", ")}${more}`}${late}`;
   if (changes.length === 0) return { what, weight: WEIGHT.plumbing };
   // A status matters less than a spec, except for the phase of a pod and the status of a node.
-  const isStatus = request !== null && "subresource" in request && request.subresource === "status";
+  const isStatus = subresource === "status";
   const isReport = isStatus && object.kind !== "Node" && !changes.some((change) => change.startsWith("phase "));
   return { what, weight: isReport ? WEIGHT.detail : WEIGHT.change, outcomeOf };
 }
 
-function verbOf(request: ApiRequest | null): string {
-  if (request === null) return "update";
-  const subresource = "subresource" in request ? request.subresource : "";
-  if (subresource === "binding") return "bind";
+function verbOf(verb: string, subresource: string): string {
   if (subresource === "eviction") return "evict";
-  if (subresource === "status") return `${request.verb} status of`;
+  if (subresource === "status") return `${verb} status of`;
   // An object that is changed by a create is the quota that is charged for what is created.
-  if (request.verb === "create") return "charge";
-  return request.verb;
+  return verb === "create" ? "charge" : verb;
 }
 
 /** Formats an Event as `kubectl get events` shows it. */

@@ -2,7 +2,7 @@ import * as Schema from "effect/Schema";
 import { PointSchema } from "../../../engine/harness/suite/scenario.ts";
 import { described, integer, Milliseconds, withDefault } from "../../../engine/harness/suite/schema.ts";
 import { optional } from "../../../engine/simulator/schema.ts";
-import { ManifestSchema, type ManifestSpec, manifestFields } from "./schema.ts";
+import { ManifestSchema, type ManifestSpec, manifestFields, TaintEffect } from "./schema.ts";
 
 const common = {
   atMs: withDefault(Milliseconds, 0, "When the command is given, in milliseconds."),
@@ -24,7 +24,6 @@ const as = optional(
   Schema.NonEmptyString,
   "The user to impersonate. RBAC then decides the request; only the default admission plugins prevent an escalation.",
 );
-const TaintEffect = Schema.Literals(["NoSchedule", "PreferNoSchedule", "NoExecute"]);
 
 const values = described(
   Schema.Record(Schema.String, Schema.NullOr(Schema.String)),

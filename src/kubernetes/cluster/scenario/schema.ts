@@ -14,52 +14,35 @@ export const manifestFields = {
   ),
 };
 
+const duration = (ms: number, description: string) => withDefault(Milliseconds, ms, description);
+const flag = (description: string) => withDefault(Schema.Boolean, false, description);
+
 const ImageSchema = described(
   Schema.Struct({
     image: described(
       Schema.String,
       "An image, or the beginning of its name followed by `*`. The first match in the list counts.",
     ),
-    startsAfterMs: withDefault(
-      Milliseconds,
-      0,
-      "Until then, startup and liveness probes fail, in milliseconds after the start.",
-    ),
-    readyAfterMs: withDefault(Milliseconds, 0, "Until then, readiness probes fail, in milliseconds after the start."),
-    exitsAfterMs: withDefault(Milliseconds, 0, "When it exits by itself, in milliseconds after the start; 0: never."),
+    startsAfterMs: duration(0, "Until then, startup and liveness probes fail, in milliseconds after the start."),
+    readyAfterMs: duration(0, "Until then, readiness probes fail, in milliseconds after the start."),
+    exitsAfterMs: duration(0, "When it exits by itself, in milliseconds after the start; 0: never."),
     exitCode: withDefault(integer(0, 255), 0, "The exit code when it exits by itself."),
     exitsTimes: withDefault(integer(0, 1000), 0, "In how many of its first starts it exits by itself; 0: in all."),
-    hangsAfterMs: withDefault(
-      Milliseconds,
-      0,
-      "From then on, probes get no answer, in milliseconds after the start; 0: never.",
-    ),
-    ignoresSigterm: withDefault(Schema.Boolean, false, "Whether it only stops when it is killed."),
-    stopsAfterMs: withDefault(Milliseconds, 100, "How long it takes to stop after SIGTERM, in milliseconds."),
-    stopsWithError: withDefault(Schema.Boolean, false, "Whether it exits with an error after SIGTERM."),
-    closesOnSigterm: withDefault(Schema.Boolean, false, "Whether it refuses new connections after SIGTERM."),
+    hangsAfterMs: duration(0, "From then on, probes get no answer, in milliseconds after the start; 0: never."),
+    ignoresSigterm: flag("Whether it only stops when it is killed."),
+    stopsAfterMs: duration(100, "How long it takes to stop after SIGTERM, in milliseconds."),
+    stopsWithError: flag("Whether it exits with an error after SIGTERM."),
+    closesOnSigterm: flag("Whether it refuses new connections after SIGTERM."),
     closesAfterMs: optional(
       Milliseconds,
       "With `closesOnSigterm`, how long after SIGTERM it still accepts them, in milliseconds.",
     ),
-    postStartMs: withDefault(
-      Milliseconds,
-      0,
-      "How long its postStart hook takes, in milliseconds; 0: as long as the command sleeps.",
-    ),
-    preStopMs: withDefault(
-      Milliseconds,
-      0,
-      "How long its preStop hook takes, in milliseconds; 0: as long as the command sleeps.",
-    ),
-    commandsFail: withDefault(
-      Schema.Boolean,
-      false,
-      "Whether the commands of hooks fail, because the image does not have them.",
-    ),
+    postStartMs: duration(0, "How long its postStart hook takes, in milliseconds; 0: as long as the command sleeps."),
+    preStopMs: duration(0, "How long its preStop hook takes, in milliseconds; 0: as long as the command sleeps."),
+    commandsFail: flag("Whether the commands of hooks fail, because the image does not have them."),
     memoryMi: withDefault(integer(0, 1_000_000), 32, "The memory that it uses, in MiB."),
-    pullMs: withDefault(Milliseconds, 500, "How long the image takes to pull, in milliseconds."),
-    pullFails: withDefault(Schema.Boolean, false, "Whether the image cannot be pulled."),
+    pullMs: duration(500, "How long the image takes to pull, in milliseconds."),
+    pullFails: flag("Whether the image cannot be pulled."),
     createStalls: withDefault(
       integer(0, 1000),
       0,
@@ -81,10 +64,11 @@ const nodeFields = {
   pods: withDefault(PodCount, 110),
 };
 
+export const TaintEffect = Schema.Literals(["NoSchedule", "PreferNoSchedule", "NoExecute"]);
 const TaintSchema = Schema.Struct({
   key: Schema.String,
   value: Schema.optionalKey(Schema.String),
-  effect: Schema.Literals(["NoSchedule", "PreferNoSchedule", "NoExecute"]),
+  effect: TaintEffect,
 });
 
 const NodeSchema = Schema.Struct({
@@ -131,11 +115,7 @@ export const SystemSchema = Schema.Struct({
     Schema.String,
     "The version that nodes report, such as v1.36.3. Left out: they report none.",
   ),
-  liveRestore: withDefault(
-    Schema.Boolean,
-    false,
-    "For docker: whether containers keep running while the daemon restarts.",
-  ),
+  liveRestore: flag("For docker: whether containers keep running while the daemon restarts."),
   node: withDefault(Schema.Struct(nodeFields), {}, "The capacity of the nodes."),
   nodeOverrides: withDefault(Schema.Array(NodeSchema), [], "Nodes that differ from the others."),
   images: withDefault(Schema.Array(ImageSchema), [], "How the programs in images behave."),

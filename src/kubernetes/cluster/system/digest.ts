@@ -1,7 +1,7 @@
 import type { ClusterTypes } from "../../../../models/cluster/types.ts";
 import { type ConnectionMessage, interned, unreachable } from "../../../../models/kernel/index.ts";
 import type { ApiMessage, ApiResponse } from "../../../../models/machinery/api.ts";
-import type { KubeObject } from "../../../../models/machinery/kinds/index.ts";
+import { revisionOf } from "../../../../models/machinery/meta.ts";
 import { resourceOfKind } from "../../../../models/machinery/resources.ts";
 import type { DnsMessage, NetworkMessage } from "../../../../models/network/types.ts";
 import type { CriMessage } from "../../../../models/runtime/types.ts";
@@ -68,7 +68,9 @@ export function digestMessage(message: Message): number {
       const { watchId, sequence, events } = message;
       const last = events.at(-1);
       return (
-        KINDS.apiWatchEvents ^ hashPair(hashText(watchId), sequence) ^ (last === undefined ? 0 : versionOf(last.object))
+        KINDS.apiWatchEvents ^
+        hashPair(hashText(watchId), sequence) ^
+        (last === undefined ? 0 : revisionOf(last.object))
       );
     }
     case "apiWatchEnd":
@@ -109,7 +111,7 @@ export function digestMessage(message: Message): number {
 function digestResponse(response: ApiResponse): number {
   switch (response.kind) {
     case "object":
-      return versionOf(response.object);
+      return revisionOf(response.object);
     case "list":
       return hashPair(Number(response.resourceVersion), response.items.length);
     case "status":
@@ -117,10 +119,6 @@ function digestResponse(response: ApiResponse): number {
     default:
       return unreachable(response);
   }
-}
-
-function versionOf({ metadata }: KubeObject): number {
-  return Number(metadata.resourceVersion ?? 0);
 }
 
 /** A 32-bit hash of a state, mostly of counters that grow with everything a process does. */

@@ -1,7 +1,7 @@
 import type { Cache } from "../../../../models/apiserver/types.ts";
 import type { ClusterTypes } from "../../../../models/cluster/types.ts";
 import { mapEntries, mapGet } from "../../../../models/kernel/index.ts";
-import type { KubeObject } from "../../../../models/machinery/kinds/index.ts";
+import { keyFor } from "../../../../models/machinery/meta.ts";
 import type { ProcessView } from "../../../engine/simulator/system.ts";
 import type { ClusterOperation } from "../scenario/operations.ts";
 
@@ -71,8 +71,8 @@ function lookedUp(text: string, caches: readonly Objects[]): string | null {
   const [, field, resource = "", namespace = "", name = ""] = LOOKUP.exec(text) ?? [];
   if (field === undefined) return null;
   const objects = caches.find((cache) => cache.resource === resource)?.objects;
-  const object = objects && mapGet(objects, namespace === "" ? name : `${namespace}/${name}`);
-  return (object as KubeObject | undefined)?.metadata[field === "uid" ? "uid" : "resourceVersion"] ?? null;
+  const object = objects && mapGet(objects, keyFor(namespace, name));
+  return object?.metadata[field === "uid" ? "uid" : "resourceVersion"] ?? null;
 }
 
 function cachesOf(processes: readonly View[]): readonly Cache[] {

@@ -68,7 +68,6 @@ export class ProcessConfigs {
 
   controllerManager(id: ProcessId, index: number): ControllerManagerConfig {
     const { config, objects } = this.#system;
-    const { informers: _, ...api } = this.#api(id, "system:kube-controller-manager", index);
     const settings = controllerSettingsFor(objects, {
       ...controllersOfAdmission(config.apiServer.disableAdmissionPlugins),
       ...(config.controllers as ControllerSettings),
@@ -76,7 +75,7 @@ export class ProcessConfigs {
     return {
       kind: "controllerManager",
       id,
-      api,
+      api: this.#api(id, "system:kube-controller-manager", index),
       election: this.#election("kube-controller-manager"),
       // An optional controller runs if the scenario has settings or objects for it.
       controllers: ["*", ...Object.keys(settings)],
@@ -86,13 +85,12 @@ export class ProcessConfigs {
   }
 
   scheduler(id: ProcessId, index: number): SchedulerConfig {
-    const { informers: _, ...api } = this.#api(id, "system:kube-scheduler", index);
     const { config } = this.#system;
     return {
       ...SCHEDULER_DEFAULTS,
       ...inMicros(config.scheduler),
       id,
-      api,
+      api: this.#api(id, "system:kube-scheduler", index),
       election: this.#election("kube-scheduler"),
       emitsEvents: false,
       restartUs: msToUs(config.kubelet.backoffMs),
@@ -167,7 +165,7 @@ export class ProcessConfigs {
     const { config, objects } = this.#system;
     return {
       kind: "kubectl",
-      api: this.#api(id, "admin", 0),
+      api: { ...this.#api(id, "admin", 0), informers: [] },
       ...inMicros(config.kubectl),
       // Add one session that operations cannot use, because `forgetLostNodes` needs it at the end of a run.
       sessions: config.kubectl.sessions + 1,
@@ -179,14 +177,15 @@ export class ProcessConfigs {
    * Returns the API client configuration of a process. A process on a master first tries that master's API server;
    * nodes are spread over all API servers.
    */
-  #api(id: ProcessId, user: string, index: number): ApiConfig {
+  #api(id: ProcessId, user: string, index: number): Omit<ApiConfig, "informers"> {
     const servers = rotated(this.#topology.apiServers, index);
-    return { id, user, servers, ...inMicros(this.#system.config.client), informers: [] };
+    return { id, user, servers, ...inMicros(this.#system.config.client) };
   }
 
-  /** The node's own block of pod addresses. Empty if the `node-ipam` controller assigns the blocks. */
+  /** The node's own /24 block of pod addresses, from 10.244.0.0/14. Empty if `node-ipam` assigns the blocks. */
   #podCIDR(index: number): string {
-    return "node-ipam" in this.#system.config.controllers ? "" : podCIDR(index);
+    if ("node-ipam" in this.#system.config.controllers) return "";
+    return `10.${244 + Math.floor(index / 256)}.${index % 256}.0/24`;
   }
 
   #election(name: string): ElectionConfig {
@@ -214,11 +213,6 @@ export class ProcessConfigs {
       ...own,
     };
   }
-}
-
-/** A /24 block for each node, from 10.244.0.0/14. */
-function podCIDR(index: number): string {
-  return `10.${244 + Math.floor(index / 256)}.${index % 256}.0/24`;
 }
 
 function behaviourOf({ memoryMi, ...image }: ImageSpec): Behaviour {

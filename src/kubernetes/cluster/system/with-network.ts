@@ -1,19 +1,14 @@
 import type { ClusterTypes } from "../../../../models/cluster/types.ts";
-import type { Machine, ProcessId } from "../../../../models/kernel/index.ts";
+import type { ProcessId } from "../../../../models/kernel/index.ts";
 import { API_DEFAULTS } from "../../../../models/machinery/client/api.ts";
 import type { ApiConfig, InformerSpec } from "../../../../models/machinery/client/types.ts";
-import {
-  DNS_INFORMERS,
-  dnsServer,
-  TRAFFIC_CLIENT_DEFAULTS,
-  type TrafficPlan,
-  trafficClient,
-} from "../../../../models/network/index.ts";
-import { PROXY_DEFAULTS, type ProxyConfig, proxy, proxyInformers } from "../../../../models/proxy/index.ts";
+import { DNS_INFORMERS, TRAFFIC_CLIENT_DEFAULTS, type TrafficPlan } from "../../../../models/network/index.ts";
+import { PROXY_DEFAULTS, type ProxyConfig, proxyInformers } from "../../../../models/proxy/index.ts";
 import type { ProcessSpec, System } from "../../../engine/simulator/system.ts";
 import { CLUSTER_CIDR } from "../scenario/network.ts";
 import { rotated } from "./process-configs.ts";
 import { DNS, DNS_HOST, OUTSIDE_CLIENT, OUTSIDE_HOST } from "./process-ids.ts";
+import { MACHINES } from "./system.ts";
 
 /**
  * The prefix of the IP addresses of the simulated Service clients on nodes. These addresses are inside the cluster's
@@ -58,42 +53,22 @@ export function withNetwork(
     informers,
   });
   const added: ProcessSpec<ClusterTypes>[] = [];
+  const add = (id: ProcessId, host: string, config: ClusterTypes["config"]) =>
+    added.push({ id, host, machine: MACHINES[config.kind], config });
   const networks = nodes.map(({ config }, at) => ({ id: `proxy-${at + 1}`, address: config.address }));
   for (const [at, { host, config }] of nodes.entries()) {
     const { id, address } = networks[at]!;
     const own = api(id, "system:kube-proxy", at, proxyInformers());
     const places = { node: config.node, address, runtimes, clusterCIDR: CLUSTER_CIDR };
-    added.push({
-      id,
-      host,
-      machine: as(proxy),
-      config: { ...PROXY_DEFAULTS, ...settings.proxy, id, api: own, ...places },
-    });
+    add(id, host, { ...PROXY_DEFAULTS, ...settings.proxy, id, api: own, ...places });
   }
-  const names = { kind: "dns", id: DNS, domain: "cluster.local", api: api(DNS, "system:coredns", 0, DNS_INFORMERS) };
-  added.push({ id: DNS, host: DNS_HOST, machine: as(dnsServer), config: names as ClusterTypes["config"] });
-  const client = (
-    id: ProcessId,
-    host: string,
-    address: string,
-    plans: readonly TrafficPlan[],
-    own: typeof networks,
-  ) => {
-    const { timeoutUs = TRAFFIC_CLIENT_DEFAULTS.timeoutUs } = traffic;
-    const config = { ...TRAFFIC_CLIENT_DEFAULTS, timeoutUs, id, address, networks: own, dns: DNS, plans };
-    added.push({ id, host, machine: as(trafficClient), config });
-  };
-  for (const [at, { host }] of nodes.entries()) {
+  const dnsApi = api(DNS, "system:coredns", 0, DNS_INFORMERS);
+  add(DNS, DNS_HOST, { kind: "dns", id: DNS, domain: "cluster.local", api: dnsApi });
+  const { timeoutUs = TRAFFIC_CLIENT_DEFAULTS.timeoutUs } = traffic;
+  const client = (id: ProcessId, host: string, address: string, plans: Traffic["onNodes"], own: typeof networks) =>
+    add(id, host, { ...TRAFFIC_CLIENT_DEFAULTS, timeoutUs, id, address, networks: own, dns: DNS, plans });
+  for (const [at, { host }] of nodes.entries())
     client(`client-${at + 1}`, host, `${CLIENT_ADDRESSES}${at + 1}`, traffic.onNodes, networks.slice(at, at + 1));
-  }
   client(OUTSIDE_CLIENT, OUTSIDE_HOST, "203.0.113.7", traffic.outside, networks);
   return { ...system, processes: [...system.processes, ...added] };
-}
-
-/**
- * Casts the machine of one kind of process to the cluster's machine type. The cast is needed because the world's types
- * are unions over all kinds of process.
- */
-function as(machine: unknown): Machine<ClusterTypes> {
-  return machine as Machine<ClusterTypes>;
 }
