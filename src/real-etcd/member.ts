@@ -106,7 +106,9 @@ export function realMember(
   blank: MemberState,
   applied: AppliedLog,
 ): Machine<RealMemberTypes> {
-  let start: { readonly config: RealMemberTypes["config"]; readonly bridge: Bridge; readonly reader: WalReader };
+  let config: RealMemberTypes["config"];
+  let bridge: Bridge;
+  let reader: WalReader;
   let inner: ProgramTypes["state"];
   let hasFailedToJoin = false;
   let disk: DiskRecord[];
@@ -114,12 +116,11 @@ export function realMember(
 
   function translate({ effects }: Step<ProgramTypes>): readonly Effect<RealMemberTypes>[] {
     return effects.flatMap((effect): readonly unknown[] =>
-      effect.kind === "reply" ? start.bridge.fromProgram(effect.id, effect.response) : [effect],
+      effect.kind === "reply" ? bridge.fromProgram(effect.id, effect.response) : [effect],
     ) as Effect<RealMemberTypes>[];
   }
 
   function observe(before: RealMemberState | null, step: Step<ProgramTypes>): Step<RealMemberTypes> {
-    const { config, bridge, reader } = start;
     const written = step.effects.flatMap((effect) => (effect.kind === "persist" ? (effect.record as DiskRecord) : []));
     disk.push(...written);
     const wal = reader.read(written);
@@ -167,34 +168,23 @@ export function realMember(
     const configuration = config.membership().at(lastApplied);
     const designedExit = designedExitOf(inner, config, config.membership(), hasFailedToJoin);
     const lessor = { ...blank.server.lessor, primaryTerm: role === "leader" ? currentTerm : 0 };
+    const server = { ...blank.server, lessor };
     return {
-      state: {
-        ...inner,
-        ...blank,
-        printed,
-        raft,
-        server: { ...blank.server, lessor },
-        wal,
-        conflict,
-        configuration,
-        designedExit,
-      },
+      state: { ...inner, ...blank, printed, raft, server, wal, conflict, configuration, designedExit },
       effects: [...translate(step), ...notes],
     };
   }
 
   return {
     disk: program.disk as unknown as Machine<RealMemberTypes>["disk"],
-    boot(records, config, reading) {
+    boot(records, own, reading) {
       hasFailedToJoin = false;
       disk = [...records] as DiskRecord[];
       restoredIndex = 0;
-      start = {
-        config,
-        bridge: new Bridge(config.requestTimeoutUs, applied.revisions, config.membership()),
-        reader: new WalReader(),
-      };
-      start.reader.read(disk);
+      config = own;
+      bridge = new Bridge(config.requestTimeoutUs, applied.revisions, config.membership());
+      reader = new WalReader();
+      reader.read(disk);
       return observe(null, program.boot(records, config, reading));
     },
     step(state, input) {
@@ -204,7 +194,7 @@ export function realMember(
         const message = storeRefusal(input.message as MemberTypes["message"]);
         return { state, effects: message === null ? [] : [{ kind: "send", to: input.from, message }] };
       }
-      const translated = start.bridge.toProgram(input as Parameters<Bridge["toProgram"]>[0]);
+      const translated = bridge.toProgram(input as Parameters<Bridge["toProgram"]>[0]);
       if ("effects" in translated)
         return { state: { ...state, printed: [] }, effects: translated.effects as readonly Effect<RealMemberTypes>[] };
       return observe(state, program.step(inner, { kind: "request", now: input.now, wall: input.wall, ...translated }));

@@ -79,24 +79,23 @@ export function listingVoters(processes: readonly StoreProcess[]): readonly stri
     : activeMembers(processes).flatMap(({ id }) => (current.voters.includes(id) ? id : []));
 }
 
+/** Creates a situation that a campaign with real members must reach. */
+export function situation(name: string, source: string, monitor: StoreProperty["monitor"]): StoreProperty {
+  return { id: `real/sometimes/${name}`, kind: "sometimes", source, required: true, monitor };
+}
+
 /** Creates a situation that is reached if `fits` holds for the member that the latest change is about. */
 function changed(name: string, kind: Change["kind"], fits: (member: StoreProcess) => boolean): StoreProperty {
-  return {
-    id: `real/sometimes/${name}`,
-    kind: "sometimes",
-    source: SOURCE,
-    required: true,
-    monitor(context) {
-      const { versions } = membershipIn(context.processes);
-      return {
-        onStep(process, before) {
-          const { change } = versions.at(-1)!;
-          if (change?.kind === kind && change.member === process.id && fits({ ...process, state: before }))
-            context.reach();
-        },
-      };
-    },
-  };
+  return situation(name, SOURCE, (context) => {
+    const { versions } = membershipIn(context.processes);
+    return {
+      onStep(process, before) {
+        const { change } = versions.at(-1)!;
+        if (change?.kind === kind && change.member === process.id && fits({ ...process, state: before }))
+          context.reach();
+      },
+    };
+  });
 }
 
 export const MEMBERSHIP_PROPERTIES: readonly StoreProperty[] = [

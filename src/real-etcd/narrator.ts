@@ -131,11 +131,8 @@ export class RealStoreNarrator implements Narrator<StoreWorldTypes> {
     const who = process!.id;
     const { raft, wal } = process!.state as RealMemberState;
     const lines: NarratedLine[] = [];
-    for (
-      let index = Math.max(this.#lastApplied.get(who) ?? 0, wal.snapshotIndex) + 1;
-      index <= raft.lastApplied;
-      index++
-    ) {
+    const first = Math.max(this.#lastApplied.get(who) ?? 0, wal.snapshotIndex) + 1;
+    for (let index = first; index <= raft.lastApplied; index++) {
       const version = membershipIn([process!]).versions.find((one) => one.index === index);
       if (version !== undefined) {
         const what = `applies index ${index}: ${describeChange(version.change)}, which gives ${describeConfiguration(version.configuration)}`;
@@ -178,14 +175,7 @@ function clusterLines({ what, process }: Entry): readonly NarratedLine[] | null 
   }
   if (what.kind !== "effect" || what.effect.kind !== "reply") return null;
   const answer = asClusterResponse(what.effect.response);
-  return (
-    answer &&
-    lines(
-      process!.id,
-      OPERATOR,
-      what.effect.id,
-      `${answer.isOk ? "OK, with" : "ERROR"} ${answer.text}`,
-      answer.change !== null,
-    )
-  );
+  if (answer === null) return null;
+  const text = `${answer.isOk ? "OK, with" : "ERROR"} ${answer.text}`;
+  return lines(process!.id, OPERATOR, what.effect.id, text, answer.change !== null);
 }

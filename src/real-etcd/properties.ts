@@ -28,7 +28,7 @@ import { requestText } from "../raft-suites/members/store-narration.ts";
 import { clusterStarts } from "./first-start.ts";
 import type { RealMemberState } from "./member.ts";
 import { membershipIn } from "./membership.ts";
-import { activeMembers, MEMBERSHIP_PROPERTIES } from "./membership-properties.ts";
+import { activeMembers, MEMBERSHIP_PROPERTIES, situation } from "./membership-properties.ts";
 import { storeFollowsLog } from "./store-follows-log.ts";
 import { termAt } from "./wal.ts";
 
@@ -157,10 +157,8 @@ const writesStayInLogs: StoreProperty = {
             return index < wal.firstIndex || termAt(wal, index) === term ? member.id : [];
           });
           // The previous configuration has committed the latest change, and perhaps entries after it.
-          const {
-            versions,
-            current: { voters },
-          } = membershipIn(context.processes);
+          const { versions, current } = membershipIn(context.processes);
+          const { voters } = current;
           if (!versions.slice(-2).some(({ configuration }) => isQuorum(configuration, holders)))
             context.violate(
               `${text} was acknowledged, but after the restart of ${process.id}, ${voters.filter((id) => holders.includes(id)).length} of ${voters.length} write-ahead logs have index ${index} of term ${term}`,
@@ -246,49 +244,31 @@ const progressIsNotEarly: StoreProperty = {
 
 /** Creates the situation that a fault ends a member between two lines of its log. */
 function interrupted(work: string, begin: string, end: string): StoreProperty {
-  return {
-    id: `real/sometimes/crash-during-${work}`,
-    kind: "sometimes",
-    source: "etcd, tests/robustness: failpoints",
-    required: true,
-    monitor(context) {
-      const working = new Set<string>();
-      const read = (process: StoreProcess) => {
-        for (const line of isMember(process) ? stateOf(process).printed : [])
-          if (line.includes(begin)) working.add(process.id);
-          else if (line.includes(end)) working.delete(process.id);
-      };
-      return {
-        onBoot: read,
-        onStep: read,
-        onCrash(process) {
-          if (working.delete(process.id) && stateOf(process).exitCode === null) context.reach();
-        },
-      };
-    },
-  };
+  return situation(`crash-during-${work}`, "etcd, tests/robustness: failpoints", (context) => {
+    const working = new Set<string>();
+    const read = (process: StoreProcess) => {
+      for (const line of isMember(process) ? stateOf(process).printed : [])
+        if (line.includes(begin)) working.add(process.id);
+        else if (line.includes(end)) working.delete(process.id);
+    };
+    return {
+      onBoot: read,
+      onStep: read,
+      onCrash(process) {
+        if (working.delete(process.id) && stateOf(process).exitCode === null) context.reach();
+      },
+    };
+  });
 }
 
 function noted(name: string, note: string, source: string): StoreProperty {
-  return {
-    id: `real/sometimes/${name}`,
-    kind: "sometimes",
-    source,
-    required: true,
-    monitor: (context) => ({ onNote: (_process, given) => void (given === note && context.reach()) }),
-  };
+  return situation(name, source, (context) => ({ onNote: (_, given) => void (given === note && context.reach()) }));
 }
 
 function exited(name: string, reason: RealMemberState["designedExit"], source: string): StoreProperty {
-  return {
-    id: `real/sometimes/${name}`,
-    kind: "sometimes",
-    source,
-    required: true,
-    monitor: (context) => ({
-      onCrash: (process) => void (stateOf(process).designedExit === reason && context.reach()),
-    }),
-  };
+  return situation(name, source, (context) => ({
+    onCrash: (process) => void (stateOf(process).designedExit === reason && context.reach()),
+  }));
 }
 
 export const REAL_STORE_PROPERTIES: readonly StoreProperty[] = guardProperties([

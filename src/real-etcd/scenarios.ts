@@ -1,8 +1,8 @@
 /** Fits the scenarios of the store suite to real members, and refuses those that real members cannot carry out. */
 import { weighted } from "../engine/generators/arbitrary.ts";
 import { type Arbitrary, fc } from "../engine/harness/suite/fast-check.ts";
-import { decode } from "../engine/harness/suite/schema.ts";
-import type { Profile, Suite } from "../engine/harness/suite/suite.ts";
+import { decode, type ValidationError } from "../engine/harness/suite/schema.ts";
+import type { Profile } from "../engine/harness/suite/suite.ts";
 import type { FaultPointSpec } from "../engine/simulator/fault-fields.ts";
 import type { Fault } from "../engine/simulator/faults.ts";
 import { hashData } from "../engine/simulator/hash.ts";
@@ -121,12 +121,8 @@ function isReachable(on: FaultPointSpec | undefined): boolean {
 }
 
 /** Returns the first part of a scenario that would have no effect on real members, or null. */
-export function findUnfitPart({
-  system: { config },
-  schedule,
-  workload,
-  faults,
-}: StoreScenario): ReturnType<Suite["contradiction"]> {
+export function findUnfitPart({ system, schedule, workload, faults }: StoreScenario): ValidationError | null {
+  const { config } = system;
   const refuse = (message: string, ...path: (string | number)[]) => ({
     path,
     message: `with real members, ${message}`,

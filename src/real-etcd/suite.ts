@@ -61,11 +61,8 @@ export function realStoreSuite(
     unfitProperties: unfit.map(({ id }) => id),
     rules: [...NOTES.keys(), ...CLIENT_NOTES],
     slowShrinking: SLOW_SHRINKING,
-    arbitrary(profile, _given, campaign) {
-      const key = JSON.stringify(profile);
-      if (!mixes.has(key)) mixes.set(key, realStoreRuns(suite, profile));
-      return mixes.get(key)!.arbitrary(campaign);
-    },
+    arbitrary: (profile, _given, campaign) =>
+      mixes.getOrInsertComputed(JSON.stringify(profile), () => realStoreRuns(suite, profile)).arbitrary(campaign),
     consequencesOf,
     contradiction: (scenario) => findScenarioError(scenario) ?? findUnfitPart(scenario),
     system: (scenario) => realStoreSystem(program, scenario),

@@ -5,6 +5,7 @@ import type { ClusterProperty } from "../../../properties/cluster/cluster-proper
 import { remark } from "../../engine/checkers/remarks.ts";
 import type { RealFields } from "../../engine/harness/edits/variant.ts";
 import { pluralize } from "../../engine/narration/numbers.ts";
+import type { Fault } from "../../engine/simulator/faults.ts";
 import { missingFixRemarks } from "../../programs/sandbox/go/fixes.ts";
 import type { ProgramConfig } from "../../programs/sandbox/node/machine.ts";
 import { ClusterNarrator } from "../cluster/narration/narrator.ts";
@@ -57,6 +58,7 @@ export function withRealComponents(models: ClusterSuite, build: RealBuild, real:
     ...(skipped.length === 0 ? [] : [remark("properties/not-for-real", skipped, "they read the data of a model")]),
     ...missingFixRemarks(origin, missingFixes),
   ];
+  const awaitsReplacedRule = ({ on }: Pick<Fault, "on">) => on?.effect === "note" && real.replaces(on.detail ?? "");
   return {
     ...suite,
     campaign: [
@@ -75,9 +77,7 @@ export function withRealComponents(models: ClusterSuite, build: RealBuild, real:
     rules: suite.rules.filter((rule) => !real.replaces(rule)),
     remarks: (scenario) => [
       ...(suite.remarks?.(scenario) ?? []),
-      ...([...scenario.workload, ...scenario.faults].some(
-        ({ on }) => on?.effect === "note" && real.replaces(on.detail ?? ""),
-      )
+      ...([...scenario.workload, ...scenario.faults].some(awaitsReplacedRule)
         ? [remark("scenario/replaced-rule")]
         : []),
       ...remarks,

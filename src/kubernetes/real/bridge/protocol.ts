@@ -10,9 +10,8 @@ import type { InformerEvent } from "../../../../models/machinery/client/types.ts
 import type { KubeObject } from "../../../../models/machinery/kinds/index.ts";
 import type { SyncName } from "../../../../properties/controllers/events.ts";
 import { fixSwitches } from "../../../programs/sandbox/go/fixes.ts";
-import { customResources } from "../../cluster/http/discovery/resources.ts";
 import { jsonLine } from "../../cluster/http/http.ts";
-import { type ApiCall, parseApiRequest, toHttpResponse } from "../../cluster/http/index.ts";
+import { type ApiCall, customResources, parseApiRequest, toHttpResponse } from "../../cluster/http/index.ts";
 import { fromGo, withGoTemplate } from "./forms.ts";
 
 /** A message of the program. */

@@ -47,7 +47,7 @@ export interface RealManagerState extends ReportingState, GuestState {
 
 type Types = ControllerManagerTypes;
 
-const isReal = ({ name }: Pick<Controller, "name">) => Object.hasOwn(REAL_CONTROLLERS, name);
+export const isReal = ({ name }: Pick<Controller, "name">) => Object.hasOwn(REAL_CONTROLLERS, name);
 const MODELS = CONTROLLERS.filter((controller) => !isReal(controller));
 const ALL_MODELS = controllerManager(CONTROLLERS);
 

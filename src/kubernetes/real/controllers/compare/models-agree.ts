@@ -3,7 +3,7 @@ import type { ClusterProperty } from "../../../../../properties/cluster/cluster-
 import { CONTROLLER_NAMES } from "../../../../../properties/cluster/components.ts";
 import { GARBAGE_COLLECTOR } from "../../../../../properties/workloads/lifecycle/owners.ts";
 import { remark } from "../../../../engine/checkers/remarks.ts";
-import { REAL_CONTROLLERS, type RealManagerState } from "../manager.ts";
+import { isReal, type RealManagerState } from "../manager.ts";
 import { Shadow } from "./shadow.ts";
 
 export const modelsAgree: ClusterProperty = {
@@ -23,8 +23,7 @@ export const modelsAgree: ClusterProperty = {
       onStep({ id }, _before, after, input) {
         if (after.kind !== "controllerManager" || after.phase !== "leading") return;
         const { election, api, seen = [], reported = [] } = after as RealManagerState;
-        if (!leaders.has(election.identity)) leaders.set(election.identity, shadowsOf(after));
-        const shadows = leaders.get(election.identity)!;
+        const shadows = leaders.getOrInsertComputed(election.identity, () => shadowsOf(after));
         for (const shadow of shadows.values()) shadow.see(input, api.informers, seen);
         for (const event of reported) {
           if (event.kind === "listed") continue;
@@ -41,14 +40,10 @@ export const modelsAgree: ClusterProperty = {
             const comparison = shadow.ended(key);
             if (comparison.kind === "same") context.reach();
             else if (comparison.kind === "kept") kept.add(comparison.difference.name);
-            else if (comparison.kind === "different")
-              context.violate(
-                `the ${controller} controller of ${id} and its model differ for ${key}: ${comparison.text}`,
-                {
-                  differences: comparison.fields,
-                },
-              );
-            else hasSkipped = true;
+            else if (comparison.kind === "different") {
+              const message = `the ${controller} controller of ${id} and its model differ for ${key}: ${comparison.text}`;
+              context.violate(message, { differences: comparison.fields });
+            } else hasSkipped = true;
           }
         }
       },
@@ -61,7 +56,7 @@ export const modelsAgree: ClusterProperty = {
 };
 
 function shadowsOf({ slots }: RealManagerState): ReadonlyMap<string, Shadow> {
-  const real = slots.filter(({ name }) => Object.hasOwn(REAL_CONTROLLERS, name) && name !== GARBAGE_COLLECTOR);
+  const real = slots.filter((slot) => isReal(slot) && slot.name !== GARBAGE_COLLECTOR);
   return new Map(
     real.map(({ name, config }) => [name, new Shadow(CONTROLLERS.find((one) => one.name === name)!, config)]),
   );

@@ -12,9 +12,10 @@ import type { KubeObject } from "../../../../../models/machinery/kinds/index.ts"
 import { keyOf } from "../../../../../models/machinery/meta.ts";
 import { isNotFound, isSuccess, objectOf } from "../../../../../models/machinery/status.ts";
 import { informerOf } from "../../../../../properties/cluster/informers.ts";
+import { isWriteRequest } from "../../../cluster/api-faults/requests.ts";
 import { EARLY_US } from "../queue.ts";
 import { type Caches, type Call, type KeptDifference, keptDifferenceOf } from "./kept-differences.ts";
-import { differencesOf, type Fields, fieldsOf, isRead, kindOf, nameIn } from "./writes.ts";
+import { differencesOf, type Fields, fieldsOf, kindOf, nameIn } from "./writes.ts";
 
 interface Write {
   readonly request: ApiRequest;
@@ -179,7 +180,7 @@ export class Shadow implements ControllerTurn {
       const alike = free.filter((one) => kindOf(one.request) === kindOf(request));
       const named = alike.find((one) => nameIn(one.request) === nameIn(request));
       // A request for the same object may still come, while the real controller makes further ones of that kind.
-      const isSettled = hasEnded || free.some((one) => !alike.includes(one) && !isRead(one.request));
+      const isSettled = hasEnded || free.some((one) => !alike.includes(one) && isWriteRequest(one.request));
       const unchanged = this.#unchangedBy(request, sync);
       const isTaken = (one: Call) => unchanged === null || this.#unchangedBy(one.request, sync) !== null;
       const call = [named, isSettled || request.verb === "create" ? alike[0] : undefined].find(
@@ -212,7 +213,7 @@ export class Shadow implements ControllerTurn {
 
   #compare(sync: Sync): Comparison {
     const { calls, modelRequests, isParallel, beganAt } = sync;
-    const isWrite = (request: ApiRequest) => !isRead(request) && this.#unchangedBy(request, sync) === null;
+    const isWrite = (request: ApiRequest) => isWriteRequest(request) && this.#unchangedBy(request, sync) === null;
     const period = [Math.min(beganAt, this.wall), Math.max(beganAt, this.wall)] as const;
     const described = (request: ApiRequest) => ({ request, fields: fieldsOf(request, period) });
     const ofReal = calls
@@ -231,7 +232,8 @@ export class Shadow implements ControllerTurn {
     if (this.#atDeadline.has(sync.key)) return { kind: "skipped" };
     // After a failure, a model sends no further request of a batch that the real controller has already sent whole.
     const failed = calls.filter(({ response = null }) => !isSuccess(response) && !isNotFound(response));
-    if (failed.some(({ request, isTaken }) => isParallel || (isRead(request) && !isTaken))) return { kind: "skipped" };
+    if (failed.some(({ request, isTaken }) => isParallel || !(isTaken || isWriteRequest(request))))
+      return { kind: "skipped" };
     // Among equal pods, the real controller chooses by UID or in the order of a Go map. Other properties judge that.
     const pods = (writes: readonly Write[]) => writes.filter(({ request }) => kindOf(request) === "delete pods").length;
     if (pods(real) > 0 && pods(real) === pods(model)) return { kind: "skipped" };

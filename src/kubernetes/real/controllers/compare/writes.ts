@@ -5,10 +5,6 @@ import type { ApiRequest } from "../../../../../models/machinery/api.ts";
 import type { KubeObject } from "../../../../../models/machinery/kinds/index.ts";
 import { microsOf } from "../../../../../properties/cluster/objects.ts";
 
-export function isRead({ verb }: ApiRequest): boolean {
-  return verb === "get" || verb === "list";
-}
-
 /** Names the kind of a request, as in `update jobs/status`. */
 export function kindOf(request: ApiRequest): string {
   const subresource = "subresource" in request && request.subresource ? `/${request.subresource}` : "";
