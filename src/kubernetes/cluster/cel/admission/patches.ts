@@ -15,7 +15,7 @@ export function toJson(value: Value, path: string | null): Json {
   const number = numberOf(value);
   if (number !== undefined && Number.isFinite(Number(number))) return Number(number);
   if (isList(value)) return value.map((element) => toJson(element, path));
-  if (value instanceof Uint8Array) return value.toBase64();
+  if (value instanceof Uint8Array) return btoa(Array.from(value, (byte) => String.fromCharCode(byte)).join(""));
   if (value instanceof Optional && value.value !== undefined) return toJson(value.value, path);
   if (value instanceof MapValue) return objectOf(value, path);
   const isText = number === undefined && !(value instanceof Opaque || value instanceof Optional);

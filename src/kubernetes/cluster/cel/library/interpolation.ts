@@ -30,7 +30,7 @@ const digits = (radix: number) => (value: Value) => (numberOf(value) ?? Number(v
 
 function hex(value: Value): string {
   if (typeof value !== "string" && !(value instanceof Uint8Array)) return digits(16)(value);
-  return bytesOf(value).toHex();
+  return [...bytesOf(value)].map((byte) => byte.toString(16).padStart(2, "0")).join("");
 }
 
 /**

@@ -14,7 +14,7 @@ import {
 } from "../../../../../models/machinery/net/cidr.ts";
 import { parseRequestUri, parseUrl, type Url } from "../../../../../models/machinery/net/url.ts";
 import { type Cost, type Overload, overload, reading, scaled } from "../language/functions.ts";
-import { BuiltMap, bytesOf, fail, Opaque, sizeOf } from "../language/values.ts";
+import { BuiltMap, fail, Opaque, sizeOf } from "../language/values.ts";
 import { bySizes, COPYING, PARSING } from "./costs.ts";
 
 type Ip = Opaque<Address>;
@@ -113,15 +113,18 @@ function urlOf(text: string): Opaque<Url> {
 }
 
 function unescaped(text: string): string {
-  const decoded = (escapes: string) => new TextDecoder().decode(Uint8Array.fromHex(escapes.replaceAll("%", "")));
-  return text.replace(/(?:%[\da-f]{2})+/gi, decoded);
+  return text.replace(/(?:%[\da-f]{2})+/gi, (escapes) =>
+    new TextDecoder().decode(Uint8Array.from(escapes.slice(1).split("%"), (digits) => Number.parseInt(digits, 16))),
+  );
 }
 
 /** The path as it was written if that is a valid encoding, else in Go's own encoding (URL.EscapedPath). */
 function escapedPath({ path }: Url): string {
   if (/^[\w\-.~$&+,/:;=@!'()*[\]%]*$/.test(path)) return path;
   return unescaped(path).replace(/[^\w\-.~$&+,/:;=@]/gu, (character) =>
-    bytesOf(character).toHex().toUpperCase().replace(/../g, "%$&"),
+    [...new TextEncoder().encode(character)]
+      .map((byte) => `%${byte.toString(16).toUpperCase().padStart(2, "0")}`)
+      .join(""),
   );
 }
 
