@@ -5,6 +5,7 @@ import type {
   DaemonSet,
   Deployment,
   KubeObject,
+  ReplicaSet,
   StatefulSet,
 } from "../../../../models/machinery/kinds/index.ts";
 import { isControlledBy } from "../../../../models/machinery/meta.ts";
@@ -119,11 +120,16 @@ function progressOfStatefulSet({ metadata: { generation = 0 }, spec, status }: S
 }
 
 function historyOf({ view }: ParsedCommand, object: KubeObject): string {
-  const isDeployment = object.kind === "Deployment";
-  const revisions = view
-    .objects<ControllerRevision>(isDeployment ? "replicasets" : "controllerrevisions")
-    .filter((one) => isControlledBy(one, object))
-    .map((one) => ({ number: isDeployment ? revisionOf(one) : one.revision, metadata: one.metadata }));
+  const revisions =
+    object.kind === "Deployment"
+      ? view
+          .objects<ReplicaSet>("replicasets")
+          .filter((set) => isControlledBy(set, object))
+          .map((set) => ({ number: revisionOf(set), metadata: set.metadata }))
+      : view
+          .objects<ControllerRevision>("controllerrevisions")
+          .filter((one) => isControlledBy(one, object))
+          .map(({ revision, metadata }) => ({ number: revision, metadata }));
   const rows = revisions
     .toSorted((a, b) => a.number - b.number)
     .map(({ number, metadata }) => `${number}\t${metadata.annotations?.[CHANGE_CAUSE_ANNOTATION] ?? "<none>"}`);

@@ -37,8 +37,9 @@ export function kubectlWait(given: ParsedCommand): CommandResult {
         left = left.filter((one) => !met.includes(one));
         const lines = met.map(({ resource, name }) => `${kindName(resource)}/${name} condition met`);
         const isLate = left.length > 0 && now.wallUs >= endUs;
-        for (const { resource, name } of isLate ? left : [])
-          lines.push(`error: timed out waiting for the condition on ${resource.plural}/${name}`);
+        if (isLate)
+          for (const { resource, name } of left)
+            lines.push(`error: timed out waiting for the condition on ${resource.plural}/${name}`);
         return { text: lines.join("\n"), hasEnded: left.length === 0 || isLate };
       },
     },
