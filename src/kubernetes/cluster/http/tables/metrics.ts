@@ -23,10 +23,28 @@ type Metric = { readonly type: string } & { readonly [type: string]: Source | st
  * Formats the current values and the targets of an autoscaler's metrics (kubernetes
  * pkg/printers/internalversion/printers.go, formatHPAMetrics).
  */
-export function metricsText({ spec, status }: HorizontalPodAutoscaler): string {
-  const [wanted, found] = [spec.metrics ?? [], status?.currentMetrics ?? []] as [Metric[], Metric[]];
-  const texts = wanted.map((one, i) => metricText(one, found[i]));
-  return truncatedList(texts, 2, ", ") || "<none>";
+export function metricsText(scaler: HorizontalPodAutoscaler): string {
+  const { wanted, found } = metricsOf(scaler);
+  return wanted.length === 0
+    ? "<none>"
+    : truncatedList(
+        wanted.map((one, i) => metricText(one, found[i])),
+        2,
+        ", ",
+      );
+}
+
+function metricsOf({ spec, status }: HorizontalPodAutoscaler) {
+  // Manifests in autoscaling/v1 are stored without conversion. That version knows one metric only.
+  const { targetCPUUtilizationPercentage: target } = spec as { readonly targetCPUUtilizationPercentage?: number };
+  const { currentCPUUtilizationPercentage: current } = (status ?? {}) as {
+    readonly currentCPUUtilizationPercentage?: number;
+  };
+  const cpu = (amount: object) => [{ type: "Resource", resource: { name: "cpu", ...amount } }];
+  const wanted = spec.metrics ?? (target === undefined ? [] : cpu({ target: { averageUtilization: target } }));
+  const found =
+    status?.currentMetrics ?? (current === undefined ? [] : cpu({ current: { averageUtilization: current } }));
+  return { wanted: wanted as unknown as readonly Metric[], found: found as unknown as readonly Metric[] };
 }
 
 function metricText(metric: Metric, status: Metric | undefined): string {
