@@ -35,7 +35,7 @@ export function metricsText(scaler: HorizontalPodAutoscaler): string {
 }
 
 function metricsOf({ spec, status }: HorizontalPodAutoscaler) {
-  // autoscaling/v1 knows one metric only.
+  // Manifests in autoscaling/v1 are stored without conversion. That version knows one metric only.
   const { targetCPUUtilizationPercentage: target } = spec as { readonly targetCPUUtilizationPercentage?: number };
   const { currentCPUUtilizationPercentage: current } = (status ?? {}) as {
     readonly currentCPUUtilizationPercentage?: number;
