@@ -4,7 +4,7 @@ import { readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import type { BugsResult } from "../src/engine/harness/results/result.ts";
 import { PROJECT_ROOT } from "../src/runner/files/project.ts";
-import type { Figure } from "./benchmarks.ts";
+import { type Figure, geometricMean } from "./figures.ts";
 import { RELEASE, withRelease } from "./release.ts";
 
 /** Of the 87 bugs up to N45 for which 366bd7d needed over 5 s with seed 5: every third by id, and the last. */
@@ -20,7 +20,7 @@ const SECONDS_MAX = Number(process.env["SEATRIAL_BENCH_SECONDS"] ?? 60);
 /** Shorter searches count as this long, so that a bug which the first run finds does not decide a geometric mean. */
 const SECONDS_MIN = 0.1;
 
-export function bugFinding(): Promise<readonly Omit<Figure, "ratio">[]> {
+export function bugFinding(): Promise<readonly Figure[]> {
   return withRelease((scratch) => {
     const before: number[] = [];
     const now: number[] = [];
@@ -56,16 +56,8 @@ function searchSeconds(checkout: string, scratch: string, seed: string): readonl
   );
 }
 
-function figureOf(name: string, seconds: readonly number[]): Omit<Figure, "ratio"> {
+function figureOf(name: string, seconds: readonly number[]): Figure {
   const found = seconds.filter((one) => one < SECONDS_MAX).length;
-  return {
-    name,
-    value: geometricMean(seconds),
-    unit: "CPU s",
-    note: `geometric mean; ${found} of ${seconds.length} found`,
-  };
-}
-
-export function geometricMean(values: readonly number[]): number {
-  return Math.exp(values.reduce((sum, value) => sum + Math.log(value), 0) / values.length);
+  const note = `geometric mean; ${found} of ${seconds.length} found`;
+  return { name, value: geometricMean(seconds), unit: "CPU s", note };
 }

@@ -1,13 +1,13 @@
 /** The CPU time of commands in an installed package, side by side with the last release. */
 
 import { execFileSync, spawnSync } from "node:child_process";
-import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { cpSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import process from "node:process";
 import { PROJECT_ROOT } from "../src/runner/files/project.ts";
-import type { Figure } from "./benchmarks.ts";
 import { writeTeams } from "./check.ts";
+import { type Figure, median } from "./figures.ts";
+import { scratchFolder } from "./files.ts";
 import { RELEASE, withRelease } from "./release.ts";
 
 const ROUNDS = 3;
@@ -45,17 +45,13 @@ const COMMANDS = [
   "play --html play.html",
 ];
 
-export async function commandTimes(): Promise<readonly Omit<Figure, "ratio">[]> {
+export async function commandTimes(): Promise<readonly Figure[]> {
   // Not below a checkout, whose tsconfig.json would lead the imports of the examples to its sources.
-  const scratch = mkdtempSync(join(tmpdir(), "seatrial-bench-"));
-  try {
-    const before = await withRelease((release) => install(release, join(scratch, "before")));
-    const now = install(PROJECT_ROOT, join(scratch, "now"));
-    for (const project of [before, now]) writeInputs(project, join(before, "node_modules/seatrial/examples"));
-    return COMMANDS.map((command) => compare(command, now, before));
-  } finally {
-    rmSync(scratch, { recursive: true, force: true });
-  }
+  using scratch = scratchFolder();
+  const before = await withRelease((release) => install(release, join(scratch.path, "before")));
+  const now = install(PROJECT_ROOT, join(scratch.path, "now"));
+  for (const project of [before, now]) writeInputs(project, join(before, "node_modules/seatrial/examples"));
+  return COMMANDS.map((command) => compare(command, now, before));
 }
 
 /** Packs a checkout, and installs it in a new project. Returns the project's folder. */
@@ -86,11 +82,15 @@ function historyOf(length: number): string {
 }
 
 /** Runs a command in both projects in turns, after one round that fills the caches, and compares the medians. */
-function compare(name: string, now: string, before: string): Omit<Figure, "ratio"> {
+function compare(name: string, now: string, before: string): Figure {
   const rounds = Array.from({ length: ROUNDS + 1 }, () => [cpuSeconds(now, name), cpuSeconds(before, name)]).slice(1);
-  const median = (column: number) => rounds.map((round) => round[column]!).sort((a, b) => a - b)[ROUNDS >> 1]!;
-  const note = `${(median(0) / median(1)).toFixed(2)} times the ${median(1).toFixed(2)} s of ${RELEASE}`;
-  return { name, value: median(0), unit: "CPU s", note };
+  const [value, old] = [0, 1].map((column) => median(rounds.map((round) => round[column]!)));
+  return {
+    name,
+    value,
+    unit: "CPU s",
+    note: `${(value / old).toFixed(2)} times the ${old.toFixed(2)} s of ${RELEASE}`,
+  };
 }
 
 /** The CPU time of a command with all its threads and child processes, as bash measures it. */

@@ -1,20 +1,21 @@
 import process from "node:process";
 import type { ClusterTypes } from "../models/cluster/types.ts";
-import { mapEach } from "../models/kernel/index.ts";
 import type { Pod } from "../models/machinery/kinds/index.ts";
 import { isPodReady } from "../models/machinery/pods.ts";
 import type { Scenario } from "../src/engine/harness/suite/scenario.ts";
 import { FAULT_KINDS } from "../src/engine/simulator/faults.ts";
 import { World } from "../src/engine/simulator/world.ts";
+import { cachedObjects } from "../src/kubernetes/cluster/http/auth/readers.ts";
 import { type ClusterScenario, scenarioWith } from "../src/kubernetes/cluster/scenario/scenario.ts";
 import type { ManifestSpec } from "../src/kubernetes/cluster/scenario/schema.ts";
 import { settingsWith } from "../src/kubernetes/cluster/scenario/settings.ts";
 import type { WorkloadPlan } from "../src/kubernetes/cluster/scenario/workload-plan.ts";
 import { clusterSystem } from "../src/kubernetes/cluster/system/system.ts";
 import { controlPlaneSuite } from "../src/kubernetes/suites/control-plane/suite.ts";
-import { REAL_TIMINGS, type Timings } from "../src/kubernetes/suites/shared/timings.ts";
+import { REAL_TIMINGS, SHORT_TIMINGS, type Timings } from "../src/kubernetes/suites/shared/timings.ts";
 import { manifestsOf } from "../src/kubernetes/suites/shared/workloads.ts";
-import { type SimulateFigures, simulate } from "./simulate.ts";
+import type { Figure } from "./figures.ts";
+import { simulate } from "./simulate.ts";
 
 const MASTERS = 3;
 const WORKERS = 10;
@@ -24,16 +25,17 @@ const WORKLOADS = 20;
 const TROUBLE_MS = 600_000;
 
 /**
- * Runs generated scenarios on a cluster of 3 masters and 10 workers with 20 workloads, with all properties, up to a
- * number of events.
+ * Runs generated scenarios on a cluster of 3 masters and 10 workers with 20 workloads, with all properties.
  *
  * The time includes the start of each cluster. At the real pace, all durations are those of a real cluster, and the
  * faults and operations of the quick profile span ten minutes. At the short pace, all takes about a fifth of that.
  */
-export function controlPlaneSimulate(pace: Timings, events: number): SimulateFigures {
-  const quick = controlPlaneSuite.profiles["quick"]!;
-  const profile = pace === REAL_TIMINGS ? { ...quick, chaosMsMax: TROUBLE_MS } : quick;
-  return simulate(controlPlaneSuite, events, (scenario) => enlarged(scenario, pace), profile);
+export function controlPlaneSimulate(): readonly Figure[] {
+  const long = { ...controlPlaneSuite.profiles["quick"]!, chaosMsMax: TROUBLE_MS };
+  return [
+    ...simulate("control-plane", controlPlaneSuite, 2_000_000, (one) => enlarged(one, REAL_TIMINGS), long),
+    ...simulate("control-plane short", controlPlaneSuite, 1_000_000, (one) => enlarged(one, SHORT_TIMINGS)),
+  ];
 }
 
 /** Gives a generated scenario the size of the benchmark. More workloads follow its own, up to twenty. */
@@ -90,14 +92,21 @@ function planOf(index: number): WorkloadPlan {
   };
 }
 
-/** The cost of starting a large cluster. */
-export interface ScaleFigures {
-  readonly pods: number;
-  readonly nodes: number;
-  readonly events: number;
-  readonly seconds: number;
-  readonly virtualSeconds: number;
-  readonly residentBytes: number;
+/** Measures the cost of starting a large cluster. */
+export function controlPlaneScale(): readonly Figure[] {
+  startCluster(10, 300);
+  const small = startCluster(100, 3000);
+  const few = startCluster(1000, 3000);
+  const large = startCluster(1000, 30_000);
+  const [growth, ofCluster] = [few, small].map(({ usPerPod }) => (large.usPerPod / usPerPod).toFixed(2));
+  const ready = `1,000 nodes and 30,000 pods ready after ${large.virtualSeconds} virtual s, ${large.events} events`;
+  const compared = `${growth} times that of 3,000 pods on as many nodes; ${ofCluster} times that of 3,000 on 100 nodes`;
+  const name = "control-plane-scale";
+  return [
+    { name, value: large.seconds, unit: "s", note: ready },
+    { name: `${name} a pod`, value: large.usPerPod, unit: "us", note: compared },
+    { name: `${name} memory`, value: process.memoryUsage.rss() / 2 ** 20, unit: "MiB", note: "resident, at the end" },
+  ];
 }
 
 const PODS_A_DEPLOYMENT = 100;
@@ -106,44 +115,27 @@ const LOOK_US = 5_000_000;
 const LATEST_US = 3_600_000_000;
 
 /** Starts Deployments of 100 pods each on a cluster with one master, no faults and the real settings. */
-export function controlPlaneScale(nodes: number, pods: number): ScaleFigures {
+function startCluster(nodes: number, pods: number) {
   const objects = Array.from({ length: pods / PODS_A_DEPLOYMENT }, (_, i) => deployment(`app-${i + 1}`));
   const node = { cpu: "32", memory: "128Gi", pods: 110 };
   const scenario = scenarioWith({ system: { masters: 1, nodes, node, objects } });
   const { seed, network, disk, clock } = scenario;
   const from = performance.now();
-  const world = new World<ClusterTypes>(clusterSystem(scenario.system), {
-    seed,
-    network,
-    disk,
-    clock,
-    faultKinds: FAULT_KINDS,
-  });
+  const options = { seed, network, disk, clock, faultKinds: FAULT_KINDS };
+  const world = new World<ClusterTypes>(clusterSystem(scenario.system), options);
   world.start();
   while (readyPods(world) < pods) {
     if (world.now >= LATEST_US) throw new Error(`only ${readyPods(world)} of ${pods} pods are ready after an hour`);
     world.run(world.now + LOOK_US);
   }
-  return {
-    pods,
-    nodes,
-    events: world.events,
-    seconds: (performance.now() - from) / 1000,
-    virtualSeconds: world.now / 1e6,
-    residentBytes: process.memoryUsage.rss(),
-  };
+  const seconds = (performance.now() - from) / 1000;
+  return { seconds, usPerPod: (seconds / pods) * 1e6, events: world.events, virtualSeconds: world.now / 1e6 };
 }
 
 function readyPods(world: World<ClusterTypes>): number {
   const { state } = world.process("api-1");
   if (state?.kind !== "apiServer") return 0;
-  const pods = state.caches.find(({ resource }) => resource === "pods");
-  let ready = 0;
-  if (pods !== undefined)
-    mapEach(pods.objects, "", null, (pod) => {
-      if (isPodReady(pod as Pod)) ready++;
-    });
-  return ready;
+  return (cachedObjects(state).list("pods", "") as readonly Pod[]).filter(isPodReady).length;
 }
 
 function deployment(name: string): ManifestSpec {

@@ -26,4 +26,4 @@ const events = scenarios.slice(runs).reduce((sum, scenario) => sum + runScenario
 const { user, system } = process.cpuUsage(start);
 const { profile } = await session.post("Profiler.stop");
 const properties = suite.properties.map(({ id }) => id);
-console.log(JSON.stringify({ runs, events, seconds: (user + system) / 1e6, nodes: profile.nodes, properties }));
+console.log(JSON.stringify({ events, seconds: (user + system) / 1e6, nodes: profile.nodes, properties }));

@@ -4,7 +4,7 @@ import type { Profiler } from "node:inspector";
 import { relative } from "node:path";
 import { fileURLToPath } from "node:url";
 import { PROJECT_ROOT } from "../src/runner/files/project.ts";
-import type { Figure } from "./benchmarks.ts";
+import type { Figure } from "./figures.ts";
 
 /** The number of runs to profile, by suite. `SEATRIAL_BENCH_SUITE` and `SEATRIAL_BENCH_RUNS` choose others. */
 const RUNS: Readonly<Record<string, number>> = { raft: 1500, store: 375, "control-plane": 25 };
@@ -15,7 +15,6 @@ const WORKER = fileURLToPath(new URL("./costs-worker.mjs", import.meta.url));
 const SHARE_MIN = 0.002;
 
 interface ProfiledRuns {
-  readonly runs: number;
   readonly events: number;
   readonly seconds: number;
   readonly nodes: readonly Profiler.ProfileNode[];
@@ -30,18 +29,16 @@ interface Part {
   readonly rank: number;
 }
 
-export function costs(): readonly Omit<Figure, "ratio">[] {
-  const figures: Omit<Figure, "ratio">[] = [];
+export function costs(): readonly Figure[] {
   const { SEATRIAL_BENCH_SUITE: only, SEATRIAL_BENCH_RUNS: runs } = process.env;
-  for (const suite of only === undefined ? Object.keys(RUNS) : [only]) {
+  return (only === undefined ? Object.keys(RUNS) : [only]).flatMap((suite) => {
     const args = [WORKER, suite, `${runs ?? RUNS[suite] ?? 25}`];
     const output = execFileSync(process.execPath, args, { encoding: "utf8", maxBuffer: Number.POSITIVE_INFINITY });
-    figures.push(...figuresOf(suite, JSON.parse(output) as ProfiledRuns));
-  }
-  return figures;
+    return figuresOf(suite, JSON.parse(output) as ProfiledRuns);
+  });
 }
 
-function figuresOf(suite: string, profiled: ProfiledRuns): readonly Omit<Figure, "ratio">[] {
+function figuresOf(suite: string, profiled: ProfiledRuns): readonly Figure[] {
   const samples = [...samplesByPart(profiled)].sort((a, b) => b[1] - a[1]);
   const sum = (parts: typeof samples) => parts.reduce((total, [, count]) => total + count, 0);
   const all = sum(samples);

@@ -1,20 +1,20 @@
-import { readdirSync, readFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { parse } from "node:path";
 import { type ParsedHistory, readHistory, type SearchModelName } from "../src/engine/checkers/formats/read.ts";
 import type { Call, SequentialModel } from "../src/engine/checkers/history.ts";
 import { checkLinearizability } from "../src/engine/checkers/linearizability.ts";
 import { type KvOp, kvModel } from "../src/engine/checkers/models/kv.ts";
 import { type MultiRegisterOp, nameOfKey } from "../src/engine/checkers/models/multi-register.ts";
 import { type RegisterOp, registerModel } from "../src/engine/checkers/models/register.ts";
+import { sumBy } from "../src/engine/simulator/collections.ts";
 import { randomInt, randomUniform, streamKey } from "../src/engine/simulator/random.ts";
 import { dataFolder } from "../test/data-folder.ts";
-import type { Figure } from "./benchmarks.ts";
+import { cpuMsOf, type Figure, median, skipped } from "./figures.ts";
 
 const { path: HISTORIES, missing: MISSING } = dataFolder("histories");
 
-type Measured = Omit<Figure, "ratio">;
-
 /** Measures the checking of recorded histories, if their folder exists, and of long generated ones. */
-export function linearizability(): Measured[] {
+export function linearizability(): Figure[] {
   // This comes first, while no code is compiled. Memory comes next, because the peak of a process never falls.
   const cold = MISSING === null ? [coldStart()] : [];
   const history = registerHistory(20_000, 10, 0);
@@ -27,79 +27,44 @@ export function linearizability(): Measured[] {
   ];
   const lossy = registerHistory(20_000, 10, 0.02);
   const lost = lossy.filter(({ returnedAt }) => returnedAt === Number.POSITIVE_INFINITY).length;
+  const note = "register: growth of the process's peak in the first check";
   return [
     ...cold,
-    ...(MISSING === null ? recorded() : [missing()]),
+    ...(MISSING === null ? recorded() : [skipped("linearizability", MISSING, "files")]),
     ...long,
-    {
-      name: "20,000, memory",
-      value: (peak - before) / 1024,
-      unit: "MiB",
-      note: "register: growth of the process's peak in the first check",
-    },
+    { name: "20,000, memory", value: (peak - before) / 1024, unit: "MiB", note },
     generated("20,000, register, lossy", registerModel, lossy, `, ${lost} writes never answered`),
     generated("20,000, 30 clients", registerModel, registerHistory(20_000, 30, 0), ", register"),
   ];
 }
 
-function missing(): Measured {
-  return { name: "linearizability", value: 0, unit: "files", note: `skipped: ${MISSING}` };
-}
-
-function coldStart(): Measured {
-  const start = process.cpuUsage();
+function coldStart(): Figure {
   const logs = filesOf("jepsen-etcd");
-  for (const file of logs) {
-    const { model, calls } = recordedHistory("cas-register", HISTORIES + file);
-    checkLinearizability(model, calls);
-  }
-  const { user, system } = process.cpuUsage(start);
+  const value = cpuMsOf(1, () => {
+    for (const file of logs) {
+      const { model, calls } = recordedHistory("cas-register", HISTORIES + file);
+      checkLinearizability(model, calls);
+    }
+  });
   const note = "read and checked once, by a process that has just started";
-  return { name: `jepsen-etcd, ${logs.length} files, cold`, value: (user + system) / 1000, unit: "ms CPU", note };
+  return { name: `jepsen-etcd, ${logs.length} files, cold`, value, unit: "ms CPU", note };
 }
 
-function recorded(): Measured[] {
-  const logs = filesOf("jepsen-etcd").map((file) => ({
-    file,
-    history: recordedHistory("cas-register", HISTORIES + file),
-  }));
-  const times = logs.map(({ file, history }) => ({ file, ms: cpuMs(history.model, history.calls, 40).ms }));
-  const total = times.reduce((sum, { ms }) => sum + ms, 0);
-  const kv = filesOf("kv").map((file) => ({
-    name: file.replace(/^kv\/|\.txt$/g, ""),
-    history: recordedHistory("kv", HISTORIES + file),
-  }));
-  const whole = kv.find(({ name }) => name === "c10-ok");
-  return [
-    {
-      name: `jepsen-etcd, ${logs.length} files`,
-      value: total * 1000,
-      unit: "µs CPU",
-      note: "the sum of those below",
-    },
-    ...times.map(({ file, ms }) => ({
-      name: file.replace(/^jepsen-etcd\/|\.log$/g, ""),
-      value: ms * 1000,
-      unit: "µs CPU",
-      note: "median of 40, warm",
-    })),
-    ...kv.map(({ name, history: { model, calls } }) => ({
-      name,
-      value: cpuMs(model, calls, 200).ms * 1000,
-      unit: "µs CPU",
-      note: "median of 200, warm",
-    })),
-    ...(whole === undefined
-      ? []
-      : [
-          {
-            name: "c10-ok, not partitioned",
-            value: cpuMs(wholeStore, textCalls(whole.history), 3).ms,
-            unit: "ms CPU",
-            note: "median of 3, warm",
-          },
-        ]),
-  ];
+function recorded(): Figure[] {
+  const figuresOf = (folder: string, modelName: SearchModelName, times: number) =>
+    filesOf(folder).map((file) => {
+      const { model, calls } = recordedHistory(modelName, HISTORIES + file);
+      const value = cpuMs(model, calls, times).ms * 1000;
+      return { name: parse(file).name, value, unit: "µs CPU", note: `median of ${times}, warm` };
+    });
+  const logs = figuresOf("jepsen-etcd", "cas-register", 40);
+  const value = sumBy(logs, (one) => one.value);
+  const sum = { name: `jepsen-etcd, ${logs.length} files`, value, unit: "µs CPU", note: "the sum of those below" };
+  const figures = [sum, ...logs, ...figuresOf("kv", "kv", 200)];
+  const whole = `${HISTORIES}kv/c10-ok.txt`;
+  if (!existsSync(whole)) return figures;
+  const { ms } = cpuMs(wholeStore, textCalls(recordedHistory("kv", whole)), 3);
+  return [...figures, { name: "c10-ok, not partitioned", value: ms, unit: "ms CPU", note: "median of 3, warm" }];
 }
 
 function filesOf(folder: string): string[] {
@@ -155,7 +120,7 @@ function generated<State, Op>(
   model: SequentialModel<State, Op>,
   calls: readonly Call<Op>[],
   what: string,
-): Measured {
+): Figure {
   return { name, value: cpuMs(model, calls, 9).ms, unit: "ms CPU", note: `median of 9, warm${what}` };
 }
 
@@ -166,16 +131,13 @@ export function cpuMs<State, Op>(
   times: number,
 ): { readonly ms: number; readonly isLinearizable: boolean } {
   let isLinearizable = false;
-  const one = (): number => {
-    const start = process.cpuUsage();
+  const check = () => {
     const { kind } = checkLinearizability(model, calls);
-    const { user, system } = process.cpuUsage(start);
     if (kind === "unknown") throw new Error("a history of the benchmark was not decided");
     isLinearizable = kind === "linearizable";
-    return (user + system) / 1000;
   };
-  for (let i = 0; i < times / 2 && times > 1; i++) one();
-  const ms = Array.from({ length: times }, one).sort((a, b) => a - b)[times >> 1]!;
+  if (times > 1) cpuMsOf(Math.ceil(times / 2), check);
+  const ms = median(Array.from({ length: times }, () => cpuMsOf(1, check)));
   return { ms, isLinearizable };
 }
 

@@ -1,12 +1,11 @@
-import { existsSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { existsSync, mkdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
 import { bundleProgram } from "../src/programs/sandbox/node/bundle.ts";
 import { runUntilIdle } from "../src/programs/sandbox/node/standalone.ts";
-import { cpuMsOf } from "./cpu-time.ts";
+import { PROJECT_ROOT } from "../src/runner/files/project.ts";
+import { cpuMsOf } from "./figures.ts";
+import { scratchFolder } from "./files.ts";
 
-const CHECKOUT = fileURLToPath(new URL("..", import.meta.url));
 const SERVER = `require("node:http").createServer((_, response) => response.end()).listen(80);`;
 
 /** By name: the folder that has its packages, the extension of its file, and its source. */
@@ -30,24 +29,22 @@ const STARTS = 30;
 
 /** The CPU time of a process start, for programs whose packages are installed. It includes collecting the garbage. */
 export function programStarts() {
-  const directory = mkdtempSync(join(tmpdir(), "seatrial-bench-"));
-  const installed = Object.entries(PROGRAMS).filter(([, [from]]) => existsSync(join(CHECKOUT, from, "node_modules")));
-  try {
-    return installed.map(([name, [from, extension, source]]) => {
-      const main = join(directory, name, `main.${extension}`);
-      mkdirSync(join(directory, name));
-      symlinkSync(join(CHECKOUT, from, "node_modules"), join(directory, name, "node_modules"));
-      writeFileSync(main, source);
-      const { file, root } = bundleProgram(main, join(directory, name));
-      const start = () => {
-        const { printed, obstacle } = runUntilIdle({ program: file, root, env: {} }, 1);
-        if (printed !== "" || obstacle !== null) throw new Error(`${name}: ${printed}${JSON.stringify(obstacle)}`);
-      };
-      const note = `the first start takes ${cpuMsOf(1, start).toFixed(0)} ms`;
-      cpuMsOf(WARM_UP_STARTS, start);
-      return { name: `start ${name}`, value: cpuMsOf(STARTS, start), unit: "ms", note };
-    });
-  } finally {
-    rmSync(directory, { recursive: true });
-  }
+  using scratch = scratchFolder();
+  const installed = Object.entries(PROGRAMS).filter(([, [from]]) =>
+    existsSync(join(PROJECT_ROOT, from, "node_modules")),
+  );
+  return installed.map(([name, [from, extension, source]]) => {
+    const main = join(scratch.path, name, `main.${extension}`);
+    mkdirSync(join(scratch.path, name));
+    symlinkSync(join(PROJECT_ROOT, from, "node_modules"), join(scratch.path, name, "node_modules"));
+    writeFileSync(main, source);
+    const { file, root } = bundleProgram(main, join(scratch.path, name));
+    const start = () => {
+      const { printed, obstacle } = runUntilIdle({ program: file, root, env: {} }, 1);
+      if (printed !== "" || obstacle !== null) throw new Error(`${name}: ${printed}${JSON.stringify(obstacle)}`);
+    };
+    const note = `the first start takes ${cpuMsOf(1, start).toFixed(0)} ms`;
+    cpuMsOf(WARM_UP_STARTS, start);
+    return { name: `start ${name}`, value: cpuMsOf(STARTS, start), unit: "ms", note };
+  });
 }

@@ -1,22 +1,20 @@
 import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import process from "node:process";
-import { fileURLToPath } from "node:url";
 import type { CampaignResult } from "../src/engine/harness/results/result.ts";
 import { HAS_REDIS, TestRedis } from "../src/runner/queue/testing.ts";
-import type { Figure } from "./benchmarks.ts";
+import type { Figure } from "./figures.ts";
+import { SEATRIAL, scratchFolder } from "./files.ts";
 
-const PROGRAM = fileURLToPath(new URL("../src/cli/seatrial.mjs", import.meta.url));
 const SECONDS = 60;
 
 /**
  * Measures the runs of Raft through a queue with one worker and with two. Each is held to one core, as its machine:
  * otherwise V8 would compile and collect on the other one. The command and Redis get no core of their own.
  */
-export async function queueFigures(): Promise<readonly Omit<Figure, "ratio">[]> {
+export async function queueFigures(): Promise<readonly Figure[]> {
   if (!HAS_REDIS || spawnSync("taskset", ["-c", "1", "true"]).status !== 0) {
     process.stderr.write("queue: skipped, because it needs redis-server, taskset and two cores\n");
     return [];
@@ -38,20 +36,19 @@ export async function queueFigures(): Promise<readonly Omit<Figure, "ratio">[]> 
 }
 
 async function runsPerSecond(url: string, cores: readonly number[]): Promise<number> {
-  const reports = mkdtempSync(join(tmpdir(), "seatrial-bench-"));
-  const worker = [process.execPath, PROGRAM, "worker", url, "--workers", "1"];
+  using reports = scratchFolder();
+  const worker = [process.execPath, SEATRIAL, "worker", url, "--workers", "1"];
   const workers = cores.map((core) => spawn("taskset", ["-c", String(core), ...worker], { stdio: "ignore" }));
   try {
     const campaign = ["raft", "--seed", "1", "--time", `${SECONDS}s`, "--no-corpus", "--workers", "1"];
-    const command = spawn(process.execPath, [PROGRAM, "run", ...campaign, "--queue", url, "--reports", reports], {
+    const command = spawn(process.execPath, [SEATRIAL, "run", ...campaign, "--queue", url, "--reports", reports.path], {
       stdio: "ignore",
     });
     const [status] = await once(command, "exit");
     if (status !== 0) throw new Error(`the campaign ended with status ${status}`);
-    const { suites } = JSON.parse(readFileSync(join(reports, "last-run.json"), "utf8")) as CampaignResult;
+    const { suites } = JSON.parse(readFileSync(join(reports.path, "last-run.json"), "utf8")) as CampaignResult;
     return suites[0]!.runs / suites[0]!.wallSeconds;
   } finally {
     for (const child of workers) child.kill("SIGKILL");
-    rmSync(reports, { recursive: true });
   }
 }

@@ -9,12 +9,23 @@ import {
   raft,
   simpleConfiguration,
 } from "../models/raft/index.ts";
+import type { Figure } from "./figures.ts";
 
 type Types = RaftTypes<ChainState>;
 
 const MEMBERS = ["m1", "m2", "m3"];
 const QUEUE_SIZE = 64;
 const COMMANDS = 256;
+
+export function commitRates(): readonly Figure[] {
+  raftCommit(200_000);
+  const { entries, messages, seconds } = raftCommit(1_500_000);
+  const note = "3 members, one proposal at a time, node --max-semi-space-size=64";
+  return [
+    { name: "raft-commit", value: entries / seconds, unit: "entries/s", note },
+    { name: "raft-commit messages", value: messages / seconds, unit: "messages/s", note: "" },
+  ];
+}
 
 /**
  * Measures the entries a second that three members commit on one core, without the simulator. All features are on.

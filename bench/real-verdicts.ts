@@ -7,7 +7,7 @@ import { findingsForWorkers, loadFindings } from "../src/runner/bugs/known-findi
 import { PatchedSuites } from "../src/runner/loader/patched-suites.ts";
 import { ViolationAttributor } from "../src/runner/tasks/attribution.ts";
 import { tuneV8For } from "../src/runner/workers/v8-flags.ts";
-import type { Figure } from "./benchmarks.ts";
+import type { Figure } from "./figures.ts";
 
 const SUITE = process.env["SEATRIAL_BENCH_SUITE"] ?? "control-plane";
 
@@ -35,7 +35,7 @@ async function sideOf(real: readonly RealComponents[]) {
 }
 
 /** Prints each run that has a violation on either side. */
-export async function realVerdicts(): Promise<readonly Omit<Figure, "ratio">[]> {
+export async function realVerdicts(): Promise<readonly Figure[]> {
   const seed = Number(process.env["SEATRIAL_BENCH_SEED"] ?? 1);
   const runs = Number(process.env["SEATRIAL_BENCH_RUNS"] ?? 500);
   const models = await sideOf([]);

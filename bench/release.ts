@@ -1,22 +1,19 @@
 /** Installs an earlier release, for benchmarks that compare it with this checkout. */
+
 import { execFileSync } from "node:child_process";
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { PROJECT_ROOT } from "../src/runner/files/project.ts";
+import { scratchFolder } from "./files.ts";
 
 /** The commit of the last release. */
 export const RELEASE = "7fb1008b4";
 
 /** Installs the release in a temporary directory, which exists until `use` ends. Needs git and a package registry. */
 export async function withRelease<T>(use: (directory: string) => T | Promise<T>, commit = RELEASE): Promise<T> {
-  const directory = mkdtempSync(join(tmpdir(), "seatrial-bench-"));
-  try {
-    installCommit(commit, directory);
-    return await use(directory);
-  } finally {
-    rmSync(directory, { recursive: true, force: true });
-  }
+  using scratch = scratchFolder();
+  installCommit(commit, scratch.path);
+  return await use(scratch.path);
 }
 
 /** Puts the files of a commit into an empty directory, and installs its packages. */

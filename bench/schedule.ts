@@ -5,20 +5,19 @@ import { listersOf } from "../models/scheduler/framework/listers.ts";
 import { podInfoOf } from "../models/scheduler/framework/pod-info.ts";
 import { snapshotOf, withPod } from "../models/scheduler/framework/snapshot.ts";
 import { defaultProfile } from "../models/scheduler/plugins/index.ts";
+import type { Figure } from "./figures.ts";
 
 const ZONES = 3;
 const APPS = 100;
 
-export interface ScheduleFigures {
-  readonly pods: number;
-  readonly bound: number;
-  readonly seconds: number;
-  /** How many nodes were scored for a pod, on average. */
-  readonly scored: number;
+export function scheduleRates(): readonly Figure[] {
+  schedulePods(500, 2_000);
+  return [500, 5_000].map((nodes) => schedulePods(nodes, 10_000));
 }
 
 /** Places pods in turn. A third are plain, a third spread over zones and hosts, a third avoid each other's hosts. */
-export function schedulePods(nodes: number, existing: number, pods: number): ScheduleFigures {
+function schedulePods(nodes: number, pods: number): Figure {
+  const existing = 2 * nodes;
   const profile = defaultProfile();
   const listers = listersOf([]);
   const there = Array.from({ length: existing }, (_, i) => podOf(`existing-${i}`, i, `node-${(i * 7919) % nodes}`));
@@ -41,7 +40,9 @@ export function schedulePods(nodes: number, existing: number, pods: number): Sch
     scored += result.filtered!.feasible.length;
     snapshot = withPod(snapshot, pod, result.node.name);
   }
-  return { pods, bound, scored: scored / pods, seconds: (performance.now() - from) / 1000 };
+  const seconds = (performance.now() - from) / 1000;
+  const note = `${bound} bound, ${existing} pods there before, ${Math.round(scored / pods)} nodes scored a pod`;
+  return { name: `schedule on ${nodes}`, value: pods / seconds, unit: "pods/s", note };
 }
 
 function nodeOf(index: number): Node {

@@ -1,8 +1,8 @@
 import { readdirSync } from "node:fs";
+import { readProcessStat } from "../src/os/process-stat.ts";
 import { ControlPlane } from "../upstream/control-plane.ts";
-import type { Figure } from "./benchmarks.ts";
-import { median } from "./peers.ts";
-import { createPods, PACKAGE_PROGRAM, patchPods, ServedProcess, statOf } from "./serve.ts";
+import { type Figure, median, skipped } from "./figures.ts";
+import { createPods, PACKAGE_PROGRAM, patchPods, ServedProcess } from "./serve.ts";
 
 /** The folder with `kube-apiserver` and `etcd`, by the name that envtest has for it. */
 const ASSETS = "KUBEBUILDER_ASSETS";
@@ -23,12 +23,9 @@ const JOBS = [
  * `serve --bare` and a real API server with its etcd, in turn. Both have RBAC, their default admission plugins and
  * TLS, and neither waits for a disk.
  */
-export async function besideApiServer(): Promise<readonly Omit<Figure, "ratio">[]> {
+export async function besideApiServer(): Promise<readonly Figure[]> {
   const folder = process.env[ASSETS];
-  if (folder === undefined)
-    return [
-      { name: "serve peer", value: 0, unit: "figures", note: `skipped: ${ASSETS} names no kube-apiserver and etcd` },
-    ];
+  if (folder === undefined) return [skipped("serve peer", `${ASSETS} names no kube-apiserver and etcd`)];
   const ours: number[][] = [];
   const theirs: number[][] = [];
   for (let round = 0; round < STARTS; round++) {
@@ -75,14 +72,8 @@ async function startApiServer(folder: string): Promise<ServedProcess> {
 }
 
 function childPids(): readonly number[] {
+  const parentOf = (pid: number) => readProcessStat(pid, [4])?.[0];
   return readdirSync("/proc")
     .map(Number)
-    .filter((pid) => {
-      try {
-        return Number(statOf(pid)[1]) === process.pid;
-      } catch {
-        // It is no process, or has just ended.
-        return false;
-      }
-    });
+    .filter((pid) => parentOf(pid) === process.pid);
 }

@@ -1,17 +1,19 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import type { IncomingMessage } from "node:http";
 import { Agent, request } from "node:https";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { buffer } from "node:stream/consumers";
-import { fileURLToPath } from "node:url";
+import { sumBy } from "../src/engine/simulator/collections.ts";
 import { parseValue } from "../src/kubernetes/cluster/manifests/documents.ts";
+import { readProcessStat } from "../src/os/process-stat.ts";
+import type { Figure } from "./figures.ts";
+import { SEATRIAL, scratchFolder } from "./files.ts";
 
 /** The program that is measured: that of an installed package, or else this checkout, which compiles as it starts. */
 export const PACKAGE_PROGRAM = process.env["SEATRIAL_PROGRAM"];
-const SEATRIAL = PACKAGE_PROGRAM ?? fileURLToPath(new URL("../src/cli/seatrial.mjs", import.meta.url));
+const PROGRAM = PACKAGE_PROGRAM ?? SEATRIAL;
 /** How many requests are under way at the same time. */
 const CLIENTS = 16;
 const PODS = "/api/v1/namespaces/default/pods";
@@ -51,16 +53,16 @@ export class ServedProcess {
 
   /** Starts `seatrial serve` in a process of its own. */
   static async start(...options: readonly string[]): Promise<ServedProcess> {
-    const folder = mkdtempSync(join(tmpdir(), "seatrial-bench-"));
-    const kubeconfig = join(folder, "kubeconfig");
-    const files = ["--kubeconfig", kubeconfig, "--record", join(folder, "served.json")];
+    const folder = scratchFolder();
+    const kubeconfig = join(folder.path, "kubeconfig");
+    const files = ["--kubeconfig", kubeconfig, "--record", join(folder.path, "served.json")];
     const from = performance.now();
-    const child = spawn(process.execPath, [SEATRIAL, "serve", ...files, ...options], {
+    const child = spawn(process.execPath, [PROGRAM, "serve", ...files, ...options], {
       stdio: ["ignore", "pipe", "inherit"],
     });
     await new Promise<void>((ready, failed) => {
       let said = "";
-      child.once("exit", (status) => failed(new Error(`${SEATRIAL} serve ended with status ${status}`)));
+      child.once("exit", (status) => failed(new Error(`${PROGRAM} serve ended with status ${status}`)));
       child.stdout.on("data", (text: Buffer) => {
         said += text;
         if (/^Ready/m.test(said)) ready();
@@ -69,7 +71,7 @@ export class ServedProcess {
     return new ServedProcess(kubeconfig, [child.pid!], (performance.now() - from) / 1000, async () => {
       child.kill("SIGINT");
       await once(child, "exit");
-      rmSync(folder, { recursive: true });
+      folder.remove();
     });
   }
 
@@ -106,17 +108,11 @@ export class ServedProcess {
     return this.#stop();
   }
 
-  /** Of all threads, in user mode and in the kernel. */
+  /** Of all threads, in user mode and in the kernel. Linux counts hundredths of a second. */
   #processorSeconds(): number {
-    return this.#pids.map(statOf).reduce((sum, fields) => sum + (Number(fields[11]) + Number(fields[12])) / 100, 0);
+    const times = this.#pids.flatMap((pid) => readProcessStat(pid, [14, 15])!);
+    return sumBy(times, (time) => time / 100);
   }
-}
-
-/** The fields of /proc/PID/stat after the name: state, parent, and so on. Times are in hundredths of a second. */
-export function statOf(pid: number): readonly string[] {
-  return readFileSync(`/proc/${pid}/stat`, "utf8")
-    .replace(/^.*\) /s, "")
-    .split(" ");
 }
 
 /** No server adds a token's volume to such a pod, so all store the same. */
@@ -137,21 +133,29 @@ export function patchPods(served: ServedProcess, pods: number): Promise<Taken> {
   return served.times(pods, (index) => served.ask("PATCH", `${PODS}/pod-${index}`, patch));
 }
 
-export interface ServeFigures {
-  readonly pods: number;
-  readonly writes: Taken;
-  readonly reads: Taken;
-  readonly list: Taken;
-  readonly listMiB: number;
-}
-
-/** Creates pods, reads each, and lists all of them. */
-export async function servePods(served: ServedProcess, pods: number): Promise<ServeFigures> {
-  const writes = await createPods(served, pods);
-  const reads = await served.times(pods, (index) => served.ask("GET", `${PODS}/pod-${index}`));
-  let listMiB = 0;
-  const list = await served.times(1, async () => {
-    listMiB = (await served.ask("GET", PODS)).length / 2 ** 20;
+/** Starts a whole cluster. Then it creates pods in a bare one, reads each, and lists all of them. */
+export async function serveFigures(): Promise<readonly Figure[]> {
+  const pods = 10_000;
+  const whole = await ServedProcess.start();
+  const { ready, memoryMiB } = whole;
+  await whole.stop();
+  const bare = await ServedProcess.start("--bare");
+  const writes = await createPods(bare, pods);
+  const reads = await bare.times(pods, (index) => bare.ask("GET", `${PODS}/pod-${index}`));
+  let listed = "";
+  const list = await bare.times(1, async () => {
+    listed = `${pods} pods, ${((await bare.ask("GET", PODS)).length / 2 ** 20).toFixed(1)} MiB`;
   });
-  return { pods, writes, reads, list, listMiB };
+  const full = bare.memoryMiB;
+  await bare.stop();
+  const noteOn = ({ seconds }: Taken, what = "of the server's CPU time") =>
+    `${what}; ${seconds.toFixed(1)} s on the clock`;
+  return [
+    { name: "serve ready", value: ready.processorSeconds, unit: "s", note: noteOn(ready) },
+    { name: "serve memory", value: memoryMiB, unit: "MiB", note: "six nodes" },
+    { name: "serve writes", value: pods / writes.processorSeconds, unit: "requests/s", note: noteOn(writes) },
+    { name: "serve reads", value: pods / reads.processorSeconds, unit: "requests/s", note: noteOn(reads) },
+    { name: "serve list", value: list.processorSeconds, unit: "s", note: noteOn(list, listed) },
+    { name: "serve memory full", value: full, unit: "MiB", note: `with ${pods} pods` },
+  ];
 }

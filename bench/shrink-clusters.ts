@@ -1,7 +1,7 @@
 /** The cost and the result of shrinking ten failures of the cluster suites, in this checkout and in a release. */
+
 import { spawnSync } from "node:child_process";
-import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { cpSync, existsSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { parse } from "yaml";
 import { applyEdits, type Patch } from "../src/engine/harness/edits/bugs.ts";
@@ -9,7 +9,8 @@ import type { Failure } from "../src/engine/harness/results/failure.ts";
 import type { CampaignResult } from "../src/engine/harness/results/result.ts";
 import { PROJECT_ROOT } from "../src/runner/files/project.ts";
 import { decodeInline } from "../src/runner/replay/inline.ts";
-import type { Figure } from "./benchmarks.ts";
+import type { Figure } from "./figures.ts";
+import { scratchFolder } from "./files.ts";
 import { withRelease } from "./release.ts";
 
 const BASELINE = "0d0f7a5e";
@@ -24,19 +25,13 @@ interface ShrinkCost {
   /** The CPU time of shrinking alone, and that of the whole `run` command. */
   readonly seconds: number;
   readonly commandSeconds: number;
-  readonly executions: number;
   /** The events that shrinking has simulated. */
   readonly simulated: number;
-  /** The faults and operations, the events and the bytes of the shrunk scenario. */
-  readonly actions: number;
-  readonly events: number;
-  readonly bytes: number;
-  readonly commandLength: number;
-  /** The time that the printed command takes on the clock. Null if that command shrinks again. */
-  readonly replaySeconds: number | null;
+  /** Describes the shrinking, the shrunk scenario, and the time that the printed command takes on the clock. */
+  readonly note: string;
 }
 
-export function shrinkClusters(): Promise<readonly Omit<Figure, "ratio">[]> {
+export function shrinkClusters(): Promise<readonly Figure[]> {
   return withRelease((release) => {
     const pairs = SAMPLE.map((id) => ({
       id,
@@ -53,11 +48,7 @@ export function shrinkClusters(): Promise<readonly Omit<Figure, "ratio">[]> {
   }, BASELINE);
 }
 
-function figureOf(name: string, cost: ShrinkCost): Omit<Figure, "ratio"> {
-  const { seconds, executions, simulated, actions, events, commandLength, replaySeconds } = cost;
-  const replay = replaySeconds === null ? "shrinks again" : `${replaySeconds.toFixed(1)} s`;
-  const left = `${actions} faults and operations and ${events} events left`;
-  const note = `${executions} executions, ${simulated} events; ${left}; replay: ${commandLength} characters, ${replay}`;
+function figureOf(name: string, { seconds, note }: ShrinkCost): Figure {
   return { name: `shrink ${name}`, value: seconds, unit: "CPU s", note };
 }
 
@@ -66,39 +57,29 @@ function figureOf(name: string, cost: ShrinkCost): Omit<Figure, "ratio"> {
  * there. So the known findings take part, as in any campaign.
  */
 function shrinkIn(checkout: string, release: string, id: string): ShrinkCost {
-  const copy = mkdtempSync(join(tmpdir(), "seatrial-bench-"));
-  const read = (...path: string[]) => readFileSync(resolve(copy, ...path), "utf8");
-  try {
-    // Earlier releases have compat.json at the top level.
-    for (const name of ["package.json", "tsconfig.json", "compat.json", "models", "properties", "scenarios", "src"])
-      if (existsSync(join(checkout, name))) cpSync(join(checkout, name), join(copy, name), { recursive: true });
-    symlinkSync(join(checkout, "node_modules"), join(copy, "node_modules"));
-    const { edits } = parse(read(`scenarios/bugs/${id}.yaml`)) as Patch;
-    for (const file of new Set(edits.map((edit) => edit.file)))
-      writeFileSync(join(copy, file), applyEdits({ name: id, edits }, file, read(file)));
-    const { scenarios } = JSON.parse(read(release, "scenarios/bugs/counterexamples.json"));
-    writeFileSync(join(copy, "found.json"), JSON.stringify(decodeInline(scenarios[id])));
-    const commandSeconds = failingSeconds(copy, "run --scenario found.json --workers 1 --json result.json");
-    const row = (JSON.parse(read("result.json")) as CampaignResult).suites[0]!.violations[0]!;
-    const { shrinking, scenario } = JSON.parse(read(row.scenarioFile!)) as Failure;
-    const command = row.replay!;
-    const started = performance.now();
-    const shrinksAgain = command.endsWith("--shrink");
-    if (!shrinksAgain) failingSeconds(copy, command.replace("npx seatrial ", ""));
-    return {
-      seconds: row.shrinkSeconds,
-      commandSeconds,
-      executions: row.shrinkExecutions,
-      simulated: shrinking!.events,
-      actions: row.actionsAfter,
-      events: row.eventsAfter,
-      bytes: JSON.stringify(scenario).length,
-      commandLength: command.length,
-      replaySeconds: shrinksAgain ? null : (performance.now() - started) / 1000,
-    };
-  } finally {
-    rmSync(copy, { recursive: true, force: true });
-  }
+  using copy = scratchFolder();
+  const read = (...path: string[]) => readFileSync(resolve(copy.path, ...path), "utf8");
+  // Earlier releases have compat.json at the top level.
+  for (const name of ["package.json", "tsconfig.json", "compat.json", "models", "properties", "scenarios", "src"])
+    if (existsSync(join(checkout, name))) cpSync(join(checkout, name), join(copy.path, name), { recursive: true });
+  symlinkSync(join(checkout, "node_modules"), join(copy.path, "node_modules"));
+  const { edits } = parse(read(`scenarios/bugs/${id}.yaml`)) as Patch;
+  for (const file of new Set(edits.map((edit) => edit.file)))
+    writeFileSync(join(copy.path, file), applyEdits({ name: id, edits }, file, read(file)));
+  const { scenarios } = JSON.parse(read(release, "scenarios/bugs/counterexamples.json"));
+  writeFileSync(join(copy.path, "found.json"), JSON.stringify(decodeInline(scenarios[id])));
+  const commandSeconds = failingSeconds(copy.path, "run --scenario found.json --workers 1 --json result.json");
+  const row = (JSON.parse(read("result.json")) as CampaignResult).suites[0]!.violations[0]!;
+  const { shrinking } = JSON.parse(read(row.scenarioFile!)) as Failure;
+  const command = row.replay!;
+  const started = performance.now();
+  const shrinksAgain = command.endsWith("--shrink");
+  if (!shrinksAgain) failingSeconds(copy.path, command.replace("npx seatrial ", ""));
+  const replay = shrinksAgain ? "shrinks again" : `${((performance.now() - started) / 1000).toFixed(1)} s`;
+  const simulated = shrinking!.events;
+  const left = `${row.actionsAfter} faults and operations and ${row.eventsAfter} events left`;
+  const note = `${row.shrinkExecutions} executions, ${simulated} events; ${left}; replay: ${command.length} characters, ${replay}`;
+  return { seconds: row.shrinkSeconds, commandSeconds, simulated, note };
 }
 
 const REPORT_CPU_TIME = `data:text/javascript,import { writeSync } from "node:fs"; import { isMainThread } from "node:worker_threads";

@@ -1,27 +1,18 @@
 import { reduceList } from "../src/engine/harness/shrinking/testdata/reduce-list.ts";
 import { fc } from "../src/engine/harness/suite/fast-check.ts";
 import { randomBits, streamKey } from "../src/engine/simulator/random.ts";
+import type { Figure } from "./figures.ts";
 
 const LENGTH = 200;
 const LISTS = 50;
 
 /** How many executions it takes to shrink a list of 200 elements of which `matter` matter. Means over 50 lists. */
-export interface ShrinkFigures {
-  readonly matter: number;
-  readonly ours: number;
-  readonly fastCheck: number;
-}
-
-export function shrinkExecutions(matter: number): ShrinkFigures {
+export function shrinkExecutions(matter: number): Figure {
   let ours = 0;
   let fastCheck = 0;
   for (let list = 0; list < LISTS; list++) {
     const needed = drawNeeded(list, matter);
-    const interesting = (kept: readonly number[]): boolean => {
-      let found = 0;
-      for (const item of kept) if (needed.has(item)) found++;
-      return found === needed.size;
-    };
+    const interesting = (kept: readonly number[]) => kept.filter((item) => needed.has(item)).length === needed.size;
     const whole = Array.from({ length: LENGTH }, (_, i) => i);
     const left = reduceList(whole, (kept) => {
       ours++;
@@ -30,7 +21,8 @@ export function shrinkExecutions(matter: number): ShrinkFigures {
     if (left.length !== matter) throw new Error(`shrank to ${left.length} elements, of which ${matter} matter`);
     fastCheck += fastCheckExecutions(whole, interesting);
   }
-  return { matter, ours: Math.round(ours / LISTS), fastCheck: Math.round(fastCheck / LISTS) };
+  const note = `fast-check's array shrinker: ${Math.round(fastCheck / LISTS)}`;
+  return { name: `shrink ${matter} of ${LENGTH}`, value: Math.round(ours / LISTS), unit: "executions", note };
 }
 
 function fastCheckExecutions(whole: readonly number[], interesting: (kept: readonly number[]) => boolean): number {

@@ -5,8 +5,7 @@ import { join } from "node:path";
 import process from "node:process";
 import { fileURLToPath } from "node:url";
 import { cacheDirectory } from "../src/os/cache-directory.ts";
-import type { Figure } from "./benchmarks.ts";
-import { median } from "./peers.ts";
+import { type Figure, median, skipped } from "./figures.ts";
 
 const STATERIGHT = "0.31.0";
 const TWO_PHASE = { name: "verify", example: "2pc", count: 8, states: 1_745_408 };
@@ -22,7 +21,7 @@ interface Searched {
   readonly bytes: number;
 }
 
-export function besideStateright(): readonly Omit<Figure, "ratio">[] {
+export function besideStateright(): readonly Figure[] {
   const root = cacheDirectory("bench");
   const examples = [TWO_PHASE.example, PAXOS.example];
   if (!examples.every((example) => existsSync(join(root, "bin", example)))) {
@@ -30,15 +29,7 @@ export function besideStateright(): readonly Omit<Figure, "ratio">[] {
     const built = spawnSync("cargo", ["install", `stateright@${STATERIGHT}`, ...targets, "--root", root], {
       encoding: "utf8",
     });
-    if (built.status !== 0)
-      return [
-        {
-          name: "verify",
-          value: 0,
-          unit: "figures",
-          note: `skipped: ${built.error ? "there is no Rust" : built.stderr.trim()}`,
-        },
-      ];
+    if (built.status !== 0) return [skipped("verify", built.error ? "there is no Rust" : built.stderr.trim())];
   }
   const twoPhase = compare(TWO_PHASE, root);
   const paxos = compare(PAXOS, root);

@@ -5,7 +5,7 @@ import { EVEN_NETWORK } from "../../src/engine/simulator/testing.ts";
 import { World } from "../../src/engine/simulator/world.ts";
 import { programSuiteDefinition } from "../../src/programs/program.ts";
 import type { ProgramTypes } from "../../src/programs/sandbox/node/machine.ts";
-import { cpuMsOf } from "../cpu-time.ts";
+import { cpuMsOf } from "../figures.ts";
 
 const PROGRAMS = { Node: new URL("main.mjs", import.meta.url), Go: new URL(".", import.meta.url) };
 const ENTRY_BYTES = "an entry\n".length;

@@ -1,11 +1,11 @@
 /** The CPU time that a default campaign needs to find bugs of users' protocols, in this checkout and in a release. */
+
 import { spawnSync } from "node:child_process";
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { PROJECT_ROOT } from "../../src/runner/files/project.ts";
-import type { Figure } from "../benchmarks.ts";
-import { geometricMean } from "../bug-finding.ts";
+import { type Figure, geometricMean } from "../figures.ts";
+import { scratchFolder } from "../files.ts";
 import { RELEASE, withRelease } from "../release.ts";
 import { BUGS, MAIN, writeProject } from "./catalogue.ts";
 
@@ -37,7 +37,7 @@ interface Pair {
   readonly now: Trial;
 }
 
-export async function protocolBugs(): Promise<readonly Omit<Figure, "ratio">[]> {
+export async function protocolBugs(): Promise<readonly Figure[]> {
   const pairs = BASE === undefined ? await withRelease(compareWith) : compareWith(resolve(BASE));
   const slow = pairs.filter(({ before }) => before.seconds > SLOW_SECONDS);
   const lost = pairs.filter(({ before, now }) => before.found && !now.found).map(({ name }) => name);
@@ -92,21 +92,17 @@ const KILLED = 137;
 
 /** `usedSeconds` is the CPU time of the command, even after a miss. */
 export function trial(checkout: string, id: string, seed: string, size = SIZE): Trial & { usedSeconds: number } {
-  const cwd = mkdtempSync(join(tmpdir(), "seatrial-bench-"));
-  try {
-    writeProject(cwd, id);
-    const command = [process.execPath, join(checkout, "src/cli/seatrial.mjs"), "run", MAIN, ...size];
-    const flags = ["--seed", seed, "--bail", "--no-shrink", "--workers", "1", "--json", "result.json"];
-    const options = { cwd, env: { ...env, LC_ALL: "C" }, encoding: "utf8" } as const;
-    const { status, stdout, stderr } = spawnSync("bash", ["-c", LIMITED, "bash", ...command, ...flags], options);
-    const [user, system] = stderr.trim().split(/\s/).slice(-2).map(Number);
-    const usedSeconds = user + system;
-    // Status 3 is the verdict "undecided".
-    if (status === 0 || status === 3 || status === KILLED) return { seconds: SECONDS_MAX, usedSeconds, found: null };
-    if (status !== 1) throw new Error(`${id} ended with status ${status}:\n${stdout}${stderr}`);
-    const { violations, runs } = JSON.parse(readFileSync(join(cwd, "result.json"), "utf8"));
-    return { seconds: usedSeconds, usedSeconds, found: { property: violations[0].property, runs } };
-  } finally {
-    rmSync(cwd, { recursive: true, force: true });
-  }
+  using scratch = scratchFolder();
+  writeProject(scratch.path, id);
+  const command = [process.execPath, join(checkout, "src/cli/seatrial.mjs"), "run", MAIN, ...size];
+  const flags = ["--seed", seed, "--bail", "--no-shrink", "--workers", "1", "--json", "result.json"];
+  const options = { cwd: scratch.path, env: { ...env, LC_ALL: "C" }, encoding: "utf8" } as const;
+  const { status, stdout, stderr } = spawnSync("bash", ["-c", LIMITED, "bash", ...command, ...flags], options);
+  const [user, system] = stderr.trim().split(/\s/).slice(-2).map(Number);
+  const usedSeconds = user + system;
+  // Status 3 is the verdict "undecided".
+  if (status === 0 || status === 3 || status === KILLED) return { seconds: SECONDS_MAX, usedSeconds, found: null };
+  if (status !== 1) throw new Error(`${id} ended with status ${status}:\n${stdout}${stderr}`);
+  const { violations, runs } = JSON.parse(readFileSync(join(scratch.path, "result.json"), "utf8"));
+  return { seconds: usedSeconds, usedSeconds, found: { property: violations[0].property, runs } };
 }

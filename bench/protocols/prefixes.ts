@@ -2,8 +2,7 @@
  * Starts the search by rounds from the prefixes of the script of a bug. If the search finds the bug after an event but
  * not before it, then that event is the step that the search does not take.
  */
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+
 import { join } from "node:path";
 import type { MachineTypes } from "../../models/kernel/index.ts";
 import { withTraps } from "../../src/api/contract/traps.ts";
@@ -21,7 +20,8 @@ import type { Script } from "../../src/engine/simulator/script/schema.ts";
 import { type Move, moveOf } from "../../src/engine/walks/prefix.ts";
 import { suitesIn } from "../../src/runner/loader/suites.ts";
 import { loadScenario } from "../../src/runner/scenarios/scenarios.ts";
-import type { Figure } from "../benchmarks.ts";
+import type { Figure } from "../figures.ts";
+import { scratchFolder } from "../files.ts";
 import { MAIN, SCRIPTS, writeProject } from "./catalogue.ts";
 import { SEEDS, SELECTION } from "./measure.ts";
 
@@ -31,8 +31,8 @@ const STEPS_MAX = Number(process.env["SEATRIAL_BENCH_STEPS"] ?? 50_000);
 const MISSES_MAX = 4;
 
 /** Prints the steps until each find, and reports the shortest prefix of each script from which most seeds find its bug. */
-export async function protocolPrefixes(): Promise<readonly Omit<Figure, "ratio">[]> {
-  const figures: Omit<Figure, "ratio">[] = [];
+export async function protocolPrefixes(): Promise<readonly Figure[]> {
+  const figures: Figure[] = [];
   for (const [id, file] of SCRIPTS) {
     if (!SELECTION.test(id)) continue;
     const suite = await loadProtocol(id);
@@ -54,13 +54,9 @@ export async function protocolPrefixes(): Promise<readonly Omit<Figure, "ratio">
 }
 
 async function loadProtocol(id: string): Promise<AnySuite> {
-  const folder = mkdtempSync(join(tmpdir(), "seatrial-bench-"));
-  try {
-    writeProject(folder, id);
-    return (await suitesIn(join(folder, MAIN)))[0]!;
-  } finally {
-    rmSync(folder, { recursive: true, force: true });
-  }
+  using scratch = scratchFolder();
+  writeProject(scratch.path, id);
+  return (await suitesIn(join(scratch.path, MAIN)))[0]!;
 }
 
 /** Overdue timers fire at other times in the search, so a message is known by a hash of its content, not by its number. */

@@ -1,11 +1,11 @@
 /** The CPU time that a default campaign needs to find bugs of reconcilers, compared with a campaign of one run. */
 
 import { PROJECT_ROOT } from "../../src/runner/files/project.ts";
-import type { Figure } from "../benchmarks.ts";
+import { type Figure, median } from "../figures.ts";
 import { RECONCILER_BUGS } from "../protocols/catalogue.ts";
 import { SEEDS, trial } from "../protocols/measure.ts";
 
-export function reconcilerBugs(): readonly Omit<Figure, "ratio">[] {
+export function reconcilerBugs(): readonly Figure[] {
   // The first command also fills the caches.
   trial(PROJECT_ROOT, "volume", "1", ["--runs", "1"]);
   const subjects = new Set(RECONCILER_BUGS.map((id) => id.split("/")[0]));
@@ -20,7 +20,7 @@ export function reconcilerBugs(): readonly Omit<Figure, "ratio">[] {
       return { found, factor };
     }),
   );
-  const factors = trials.map(({ factor }) => factor).sort((a, b) => a - b);
+  const value = median(trials.map(({ factor }) => factor));
   const note = `median; ${trials.filter(({ found }) => found).length} of ${trials.length} found`;
-  return [{ name: "reconcilers", value: factors[factors.length >> 1], unit: "times a campaign of one run", note }];
+  return [{ name: "reconcilers", value, unit: "times a campaign of one run", note }];
 }
