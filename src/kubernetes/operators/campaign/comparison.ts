@@ -76,13 +76,8 @@ export function differenceInObjects(
     } else {
       const atRest = expected.slice(0, references.length).flat();
       const afterwards = expected.slice(references.length).flat();
-      for (const content of found)
-        ofFields.push(
-          ...differences(content, atRest, afterwards, "", { hasEntries: group === STATE_ID, theirs }).map((one) => ({
-            ...one,
-            text: group + one.text,
-          })),
-        );
+      const options = { group, hasEntries: group === STATE_ID, theirs };
+      for (const content of found) ofFields.push(...differences(content, atRest, afterwards, "", options));
     }
   }
   // Only a few differences are shown. A value that the run has, such as an error, says more than a time or a missing one.
@@ -172,7 +167,7 @@ function describeCount(group: string, count: number, min: number, max: number, t
 }
 
 /**
- * Describes the differences between a field and its values in the reference runs. Each text follows the id of the object.
+ * Describes the differences between a field and its values in the reference runs. Each text begins with `options.group`.
  *
  * @param atRest the same field in each reference run; undefined where it is absent
  * @param later the values that scheduled work gives the field. They are allowed too, but make it vary only if they are many
@@ -184,13 +179,15 @@ function differences(
   atRest: readonly Field[],
   later: readonly Field[],
   path: string,
-  options: { readonly hasEntries: boolean; readonly theirs: string },
+  options: { readonly group: string; readonly hasEntries: boolean; readonly theirs: string },
 ): Difference[] {
-  const { hasEntries, theirs } = options;
+  const { group, hasEntries, theirs } = options;
   const expected = atRest.some((one) => one !== undefined) || later.length === 0 ? atRest : [...atRest, ...later];
   const insteadOf = (wanted: string) => {
     const given = describeValue(found, path);
-    return [{ found, text: ` has ${path} ${withZero(given, wanted)}, but ${withZero(wanted, given)} ${theirs}` }];
+    return [
+      { found, text: `${group} has ${path} ${withZero(given, wanted)}, but ${withZero(wanted, given)} ${theirs}` },
+    ];
   };
   const seen = [...new Set([...atRest, ...later].filter((one) => typeof one === "string"))];
   // Words that are the same in all reference runs are states, such as phases. No other word is as good as they are.
@@ -201,7 +198,7 @@ function differences(
   if (typeof found !== "object" && (later.includes(found) || (isChanging && found !== undefined))) return [];
   if (path === `status.${OLD_GENERATION}`) {
     const isBehind = typeof found === "string" && expected.every((one) => one === undefined);
-    return isBehind ? [{ found, text: `: status.observedGeneration is ${JSON.parse(found)}` }] : [];
+    return isBehind ? [{ found, text: `${group}: status.observedGeneration is ${JSON.parse(found)}` }] : [];
   }
   const trees = expected.filter((one) => typeof one === "object");
   const values = new Set(expected.filter((one) => typeof one === "string"));
@@ -212,14 +209,8 @@ function differences(
   if (typeof found === "string" && (values.has(found) || values.size > 1 || (values.size === 1 && mayBeAbsent)))
     return [];
   if (typeof found === "string" || (values.size > 0 && trees.length === 0)) {
-    const wanted =
-      values.size > 1
-        ? "a value"
-        : describeValue(
-            expected.find((one) => one !== undefined),
-            path,
-          );
-    return insteadOf(wanted);
+    const first = expected.find((one) => one !== undefined);
+    return insteadOf(values.size > 1 ? "a value" : describeValue(first, path));
   }
   const isFilled = (field: Field) => typeof field === "object" && field.size > 0;
   const filled = hasEntries && isFilled(found) ? atRest.filter(isFilled) : [];

@@ -171,10 +171,8 @@ export class Interceptor {
   #write(from: ProcessId, call: Call, write: Write, turn: WriteTurn): void {
     const around = this.#surroundings!;
     const { resource } = call.request;
-    const fail = () => {
-      const response = statusResponse(internalError(INJECTED_ERRORS.failedWrite));
-      turn.send(from, { kind: "apiAnswer", id: call.id, response });
-    };
+    const answerWith = (response: ApiResponse) => ({ kind: "apiAnswer", id: call.id, response }) as const;
+    const fail = () => turn.send(from, answerWith(statusResponse(internalError(INJECTED_ERRORS.failedWrite))));
     const isStillFailing = this.#isStillFailing(write);
     const fault = isStillFailing ? null : this.#faultAt(write);
     const inject = () => around.inject(fault!, write, from);
@@ -207,13 +205,8 @@ export class Interceptor {
         pass(turn, (response, later) => {
           inject();
           const name = ANSWER_TIMER + call.id;
-          const us = around.lastsUs(fault)!;
-          later.memory.slowAnswers.set(name, {
-            kind: "send",
-            to: from,
-            message: { kind: "apiAnswer", id: call.id, response },
-          });
-          later.setTimer(name, us);
+          later.memory.slowAnswers.set(name, { kind: "send", to: from, message: answerWith(response) });
+          later.setTimer(name, around.lastsUs(fault)!);
           return null;
         });
         break;
@@ -302,13 +295,11 @@ export class Interceptor {
     if (message.kind !== "apiWatchEvents" && message.kind !== "apiWatchEnd") return send;
     const request = watches.get(message.watchId);
     if (request === undefined || isInitialState(message, request)) return send;
-    const isFiltered = message.kind === "apiWatchEvents" && this.#touches > 0;
-    const shown = isFiltered
-      ? {
-          ...send,
-          message: { ...message, events: message.events.filter((event) => this.#isShown(event, message.watchId)) },
-        }
-      : send;
+    let shown = send;
+    if (message.kind === "apiWatchEvents" && this.#touches > 0) {
+      const events = message.events.filter((event) => this.#isShown(event, message.watchId));
+      shown = { ...send, message: { ...message, events } };
+    }
     return held.get(request.resource)?.push(shown) === undefined ? shown : null;
   }
 

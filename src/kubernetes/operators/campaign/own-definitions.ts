@@ -9,9 +9,8 @@ import type { Property } from "../../../engine/checkers/property.ts";
 import { runScenario } from "../../../engine/harness/run/run.ts";
 import { decode } from "../../../engine/harness/suite/schema.ts";
 import { inheritOrCompute } from "../../../os/inherited.ts";
-import { CALENDAR_START_MS } from "../../../programs/sandbox/calendar.ts";
 import { withOwnObjects } from "../cluster/followed-manifests.ts";
-import { smallCluster } from "../cluster/generate.ts";
+import { smallScenario } from "../cluster/generate.ts";
 import type { Installation } from "../cluster/installation/index.ts";
 import type { ClusterSimulation, OperatorScenario } from "../cluster/suite.ts";
 import type { OperatorTypes } from "../cluster/system.ts";
@@ -59,12 +58,7 @@ export function definitionsCreatedBy(parts: ClusterParts, resources: Resources):
         },
       }),
     };
-    const fields = {
-      suite: suite.name,
-      system: smallCluster({ ...parts, objects, hasAccount: installation.account !== null }, 1),
-      phases: { chaosMs: 0, settleMs: START_LIMIT_MS },
-      calendarStartMs: CALENDAR_START_MS,
-    };
+    const fields = smallScenario({ ...parts.setup, objects, settleMs: START_LIMIT_MS }, 1);
     const scenario = decode(suite.schema, fields, `a scenario of ${suite.name}`) as OperatorScenario;
     runScenario({ ...suite, properties: parts.adapt([defined]) }, withOwnObjects(scenario));
     return stored

@@ -150,13 +150,8 @@ export class Planner {
     const countOf = (point: RankedPoint) => this.#takenOfKind.get(kindOf(point)) ?? 0;
     const total = sumBy([...this.#takenOfKind.values()], (count) => count);
     const share = Math.floor((FAIR_SHARE * total) / new Set(this.#plan.points.map(kindOf)).size);
-    const [point] = this.#pending.splice(
-      Math.max(
-        0,
-        this.#pending.findIndex((one) => countOf(one) < Math.max(1, share)),
-      ),
-      1,
-    );
+    const underserved = this.#pending.findIndex((one) => countOf(one) < Math.max(1, share));
+    const [point] = this.#pending.splice(Math.max(0, underserved), 1);
     if (point === undefined) return null;
     this.#taken.add(point);
     this.#timings.add(point);
@@ -188,21 +183,20 @@ export class Planner {
     const { areOwn, bases } = this.#setup;
     const queue: ResourceWorkload[] = listed.length > 0 ? [...listed] : [{ name: "", steps: [] }];
     for (const { name } of listed) this.#listed.set(name, 0);
+    const insert = (position: number, workload: ResourceWorkload) => {
+      queue.splice(position, 0, workload);
+      this.#listed.set(workload.name, 0);
+    };
     for (let workload = queue.shift(); workload !== undefined; workload = queue.shift()) {
       for (const one of plan.withScheduledWork(workload)) plan.add(one);
       if (this.#listed.has(workload.name)) this.#listed.set(workload.name, 1);
       const creations = leadingCreations(workload);
-      for (const one of areOwn ? [] : plan.podLossAfter(creations)) {
-        queue.splice(1, 0, one);
-        this.#listed.set(one.name, 0);
-      }
+      for (const one of areOwn ? [] : plan.podLossAfter(creations)) insert(1, one);
       if (!areOwn && !this.#hasNodeWorkloads && plan.watchesNodesAfter(creations)) {
         this.#hasNodeWorkloads = true;
         // Alternate them with the other workloads, because many operators that watch Nodes hardly react to them.
-        for (const [i, one] of nodeWorkloads(creations, topologyOf(bases[0]!.system).nodes[0]!).entries()) {
-          queue.splice(2 * i, 0, one);
-          this.#listed.set(one.name, 0);
-        }
+        for (const [i, one] of nodeWorkloads(creations, topologyOf(bases[0]!.system).nodes[0]!).entries())
+          insert(2 * i, one);
       }
       if (generated !== null && plan.points.length > 0) this.#listed.set(GENERATED, 0);
       if (!areOwn || queue.length === 0) yield;

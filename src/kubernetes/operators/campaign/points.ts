@@ -107,13 +107,7 @@ export function pointsOf(stages: readonly Stage[], operator: Operator): readonly
       ...downUntilDeletion(stage, later[0]),
       ...atEachWrite(writes, (write, at) => shortLag(stage, write, writes[at - 1])),
       ...staleRestarts(stage, writes, later, ids),
-      ...(i === 0
-        ? []
-        : [
-            ...missedStates(stage, later[0], operator),
-            ...missedObjects(stage, later),
-            ...missedNodeChange(stage, later[0]),
-          ]),
+      ...(i === 0 ? [] : missedEvents(stage, later, operator)),
       ...(operator.restartsAtRest ? [restartAfter(stage)] : []),
     ];
     return i === 0 && stages.length > 1 ? points.map((one) => ({ ...one, rank: one.rank + START_RANK })) : points;
@@ -122,7 +116,7 @@ export function pointsOf(stages: readonly Stage[], operator: Operator): readonly
 
 /** Creates the point that shows what the operator has missed, or only remembers, even without other faults. */
 function restartAfter(stage: Stage): RankedPoint {
-  return point("by itself", 1, stage, stage, { workload: [{ kind: "restartAtRest", atMs: stage.atMs }] });
+  return point("by itself", 1, stage, stage, [{ kind: "restartAtRest", atMs: stage.atMs }]);
 }
 
 function withoutLateRepeats<W extends RecordedWrite>(writes: readonly W[]): readonly W[] {
@@ -148,11 +142,11 @@ export function inOrderOfRuns(points: readonly RankedPoint[]): readonly RankedPo
  */
 function atEachWrite(
   writes: readonly RecordedWrite[],
-  pointsAt: (write: RecordedWrite, at: number) => readonly RankedPoint[],
+  pointsAt: (write: RecordedWrite, at: number) => Iterable<RankedPoint>,
 ): readonly RankedPoint[] {
   const known = new Set<string>();
   return writes.flatMap((write, at) =>
-    pointsAt(write, at).map((one) => {
+    Array.from(pointsAt(write, at), (one) => {
       const { verb, resource, nth, stackKey } = write;
       if (stackKey === null) return one;
       const hasDuration = one.scenario.workload.some((fault) => !isStep(fault) && "durationMs" in fault);
@@ -172,23 +166,26 @@ function isWait({ scenario }: Stage): boolean {
   return scenario.workload.at(-1)?.kind === "wait";
 }
 
-interface Chaos {
-  readonly workload?: readonly Operation[];
-  readonly faults?: readonly Fault[];
-  /** The extra length of the fault phase, after the time at which the last step has converged. */
-  readonly longerMs?: number;
-}
+type Kill = Extract<Fault, { readonly kind: "kill" }>;
 
 /**
- * Creates a fault point: a scenario that injects the faults of `chaos` during the workload step with which `stage`
+ * Creates a fault point: a scenario that injects the faults during the workload step with which `stage`
  * ends. Points with a lower `rank` run first.
  *
  * @param last the stage with which the run ends. Later steps are omitted, because they might repair the fault's damage
+ * @param longerMs the extra length of the fault phase, after the time at which the last step has converged
  */
-function point(what: string, rank: number, stage: Stage, last: Stage, chaos: Chaos): RankedPoint {
-  const { workload = [], faults = [], longerMs = 0 } = chaos;
+function point(
+  what: string,
+  rank: number,
+  stage: Stage,
+  last: Stage,
+  injected: readonly (Operation | Kill)[],
+  longerMs = 0,
+): RankedPoint {
   const { scenario } = last;
-  const kinds = [...new Set([...workload, ...faults].map(({ kind }) => kind))];
+  const kinds = [...new Set(injected.map(({ kind }) => kind))];
+  const workload = injected.filter((one) => one.kind !== "kill");
   const steps = scenario.workload.filter(({ atMs }) => atMs >= stage.atMs).map(({ atMs: _, ...step }) => step);
   return {
     name: `${kinds[0]} ${what} ${stage.label}`,
@@ -202,7 +199,7 @@ function point(what: string, rank: number, stage: Stage, last: Stage, chaos: Cha
       seed: REFERENCE_SEED,
       // Faults come first, so that a fault with the same time as a step is armed before that step.
       workload: [...workload, ...scenario.workload].sort((a, b) => a.atMs - b.atMs),
-      faults,
+      faults: injected.filter((one) => one.kind === "kill"),
       phases: { ...scenario.phases, chaosMs: scenario.phases.chaosMs + longerMs },
     },
   };
@@ -214,6 +211,10 @@ function nameOf(write: RecordedWrite): string {
 
 function triggerOf({ atMs }: Stage, { verb, resource, key, nth }: RecordedWrite) {
   return { atMs, write: { verb, resource, key, nth } };
+}
+
+function failureOf(stage: Stage, write: RecordedWrite) {
+  return { kind: "failedWrite", ...triggerOf(stage, write) } as const;
 }
 
 /** Returns the time that another process needs to take over as leader and finish its work. */
@@ -233,10 +234,10 @@ function shortLag(stage: Stage, write: RecordedWrite, before: RecordedWrite | un
   if (!write.isConditional || changesExistence(write) || before === undefined || !changesExistence(before)) return [];
   const fault = { kind: "laggingCache", ...triggerOf(stage, write), durationMs: SHORT_LAG_MS } as const;
   const rank = before.verb === "create" ? 1 : 0;
-  return [point(`for a moment ${nameOf(write)}`, rank, stage, stage, { workload: [fault] })];
+  return [point(`for a moment ${nameOf(write)}`, rank, stage, stage, [fault])];
 }
 
-function atWrite(stage: Stage, write: RecordedWrite, later: readonly RecordedWrite[]): readonly RankedPoint[] {
+function* atWrite(stage: Stage, write: RecordedWrite, later: readonly RecordedWrite[]): Generator<RankedPoint> {
   const [next] = later;
   const trigger = triggerOf(stage, write);
   // A repeated create is harmful only with a generated name: the API server refuses a second object with the same name.
@@ -260,42 +261,33 @@ function atWrite(stage: Stage, write: RecordedWrite, later: readonly RecordedWri
   // A failover needs a single failure too: after a lasting one, the lost pod may have been replaced already.
   const hidesOwnError = isRepairable && (isRepeated || (step !== undefined && deletesPod(step)));
   // Scheduled work is often the whole purpose of an operator, so its points come early.
+  const shift = isRoutine ? 1 : isWait(stage) && write.nth === 1 ? -2 : 0;
   const of = (rank: number, fault: WriteFault, longerMs = 0) =>
-    point(nameOf(write), rank + (isRoutine ? 1 : isWait(stage) && write.nth === 1 ? -2 : 0), stage, stage, {
-      workload: [fault],
-      longerMs,
-    });
+    point(nameOf(write), rank + shift, stage, stage, [fault], longerMs);
   const durationMs = takeoverMs(stage);
   // Pausing the leader is harmless if its next write names a resource version, because the API server then refuses the
   // late write.
   const isPauseHarmful = stage.reference.leaseSeconds !== null && next !== undefined && !next.isConditional;
-  return [
-    of(next === undefined ? 2 : 0, { kind: "crashAfterWrite", ...trigger, durationMs: DOWN_MS }),
-    of(mayBeRepeated || mayBeUndone ? -1 : changesExistence(write) ? 0 : 2, {
-      kind: "laggingCache",
-      ...trigger,
-      durationMs: LAG_MS,
-    }),
-    ...(mayBeRepeated && next !== undefined ? [retryWithLaggingCache(stage, write, next)] : []),
-    of(2, { kind: "lostAnswer", ...trigger }),
-    of(isLastChance ? -1 : changesExistence(write) || isCleanup ? 0 : 2, {
-      kind: "failedWrite",
-      ...trigger,
-      ...lasting,
-    }),
-    ...(hidesOwnError
-      ? [point(`once ${nameOf(write)}`, 2, stage, stage, { workload: [{ kind: "failedWrite", ...trigger }] })]
-      : []),
-    ...(write.isConditional ? [of(2, { kind: "conflict", ...trigger })] : []),
-    ...(isPauseHarmful ? [of(3, { kind: "pausedLeader", ...trigger, durationMs }, durationMs + WORK_MS)] : []),
-  ];
+  const failure = failureOf(stage, write);
+  const lag = { kind: "laggingCache", ...trigger, durationMs: LAG_MS } as const;
+  yield of(next === undefined ? 2 : 0, { kind: "crashAfterWrite", ...trigger, durationMs: DOWN_MS });
+  yield of(mayBeRepeated || mayBeUndone ? -1 : changesExistence(write) ? 0 : 2, lag);
+  // An error of the next write triggers another reconcile while the cache lags, even if the object has no owner, or the
+  // operator ignores the owner's versions.
+  if (mayBeRepeated && next !== undefined)
+    yield point(`${nameOf(write)} with a failure of the next write`, -1, stage, stage, [lag, failureOf(stage, next)]);
+  yield of(2, { kind: "lostAnswer", ...trigger });
+  yield of(isLastChance ? -1 : changesExistence(write) || isCleanup ? 0 : 2, { ...failure, ...lasting });
+  if (hidesOwnError) yield point(`once ${nameOf(write)}`, 2, stage, stage, [failure]);
+  if (write.isConditional) yield of(2, { kind: "conflict", ...trigger });
+  if (isPauseHarmful) yield of(3, { kind: "pausedLeader", ...trigger, durationMs }, durationMs + WORK_MS);
 }
 
 /** Creates the points at which the creation of an Event fails. After a deletion, that may abort a cleanup. */
 function atEvents(stage: Stage): readonly RankedPoint[] {
   const rank = stage.scenario.workload.findLast(isStep)?.kind === "delete" ? 0 : 2;
   return withoutLateRepeats(stage.reference.events).map((event) =>
-    point(nameOf(event), rank, stage, stage, { workload: [{ kind: "failedWrite", ...triggerOf(stage, event) }] }),
+    point(nameOf(event), rank, stage, stage, [failureOf(stage, event)]),
   );
 }
 
@@ -313,7 +305,7 @@ function restOfStepMs({ scenario }: Stage, { atUs }: RecordedWrite): number {
  * because the user's function need not keep a state. It is a read if its method is safe, or if it is a poll. A read of a
  * pod gets no fault, because a correct operator may answer a failed health check with a failover.
  */
-function atCalls(stage: Stage): readonly RankedPoint[] {
+function* atCalls(stage: Stage): Generator<RankedPoint> {
   const { calls, restMs } = stage.reference;
   const changing = calls.filter(({ isVisible }) => isVisible);
   const others = calls.filter(({ isVisible }) => !isVisible);
@@ -321,31 +313,20 @@ function atCalls(stage: Stage): readonly RankedPoint[] {
   const polls = new Set(others.filter(isLateRepeat).map(describeWrite));
   const isRead = (call: RecordedCall) => call.isSafe || polls.has(describeWrite(call));
   const reads = others.filter((call) => isRead(call) && !call.isOfPod);
+  // A call that changes nothing may come after the step has converged.
+  const longerMs = (call: RecordedCall) => Math.max(0, LEAD_MS + DOWN_MS - restOfStepMs(stage, call));
   const of = (call: RecordedCall, rank: number, fault: WriteFault, how = "") =>
-    point(how + nameOf(call), rank, stage, stage, {
-      workload: [fault],
-      // A call that changes nothing may come after the step has converged.
-      longerMs: Math.max(0, LEAD_MS + DOWN_MS - restOfStepMs(stage, call)),
-    });
-  const failure = (call: RecordedCall) => ({ kind: "failedWrite", ...triggerOf(stage, call) }) as const;
-  return [
-    ...[...withoutLateRepeats(changing), ...withoutLateRepeats(others.filter((call) => !isRead(call)))].flatMap(
-      (call) => {
-        const rank = call.isVisible ? 0 : 2;
-        return [
-          of(call, call.nth === 1 ? 0 : rank, failure(call)),
-          of(call, rank, { kind: "lostAnswer", ...triggerOf(stage, call) }),
-          of(call, rank, { kind: "crashAfterWrite", ...triggerOf(stage, call), durationMs: DOWN_MS }),
-          ...(call.isVisible && !isWait(stage)
-            ? [of(call, 2, { ...failure(call), durationMs: failingMs(stage, call) }, "for a while ")]
-            : []),
-        ];
-      },
-    ),
-    ...withoutLateRepeats(reads)
-      .filter((call) => call.nth === 1 || call.atUs <= restMs * 1000)
-      .map((call) => of(call, 2, failure(call))),
-  ];
+    point(how + nameOf(call), rank, stage, stage, [fault], longerMs(call));
+  for (const call of [...withoutLateRepeats(changing), ...withoutLateRepeats(others.filter((one) => !isRead(one)))]) {
+    const rank = call.isVisible ? 0 : 2;
+    yield of(call, call.nth === 1 ? 0 : rank, failureOf(stage, call));
+    yield of(call, rank, { kind: "lostAnswer", ...triggerOf(stage, call) });
+    yield of(call, rank, { kind: "crashAfterWrite", ...triggerOf(stage, call), durationMs: DOWN_MS });
+    if (call.isVisible && !isWait(stage))
+      yield of(call, 2, { ...failureOf(stage, call), durationMs: failingMs(stage, call) }, "for a while ");
+  }
+  for (const call of withoutLateRepeats(reads))
+    if (call.nth === 1 || call.atUs <= restMs * 1000) yield of(call, 2, failureOf(stage, call));
 }
 
 /**
@@ -355,25 +336,9 @@ function atCalls(stage: Stage): readonly RankedPoint[] {
 function downUntilDeletion(stage: Stage, next: Stage | undefined): readonly RankedPoint[] {
   if (next?.scenario.workload.at(-1)?.kind !== "delete") return [];
   return withoutLateRepeats(stage.reference.writes.filter(isServiceCall)).map((call) => {
-    const fault = {
-      kind: "crashAfterWrite",
-      ...triggerOf(stage, call),
-      durationMs: restOfStepMs(stage, call) + LEAD_MS + DOWN_MS,
-    } as const;
-    return point(`until after the next command ${nameOf(call)}`, 0, stage, next, { workload: [fault] });
-  });
-}
-
-/**
- * Creates a point that makes the cache lag at one write and fails the next write. The error triggers another reconcile
- * even if the object has no owner, or the operator ignores the owner's versions.
- */
-function retryWithLaggingCache(stage: Stage, write: RecordedWrite, next: RecordedWrite): RankedPoint {
-  return point(`${nameOf(write)} with a failure of the next write`, -1, stage, stage, {
-    workload: [
-      { kind: "laggingCache", ...triggerOf(stage, write), durationMs: LAG_MS },
-      { kind: "failedWrite", ...triggerOf(stage, next) },
-    ],
+    const durationMs = restOfStepMs(stage, call) + LEAD_MS + DOWN_MS;
+    const fault = { kind: "crashAfterWrite", ...triggerOf(stage, call), durationMs } as const;
+    return point(`until after the next command ${nameOf(call)}`, 0, stage, next, [fault]);
   });
 }
 
@@ -393,13 +358,11 @@ function staleRestarts(
     const restartMs = last.scenario.phases.chaosMs;
     const longerMs = takeoverMs(last);
     const durationMs = restartMs + longerMs - stage.atMs;
-    return point(`${resource === undefined ? "" : `of only ${resource} `}${nameOf(write)}`, rank, stage, last, {
-      workload: [
-        { kind: "staleFromWrite", ...triggerOf(stage, write), durationMs, ...(resource !== undefined && { resource }) },
-      ],
-      faults: ids.map((target) => ({ kind: "kill", atMs: restartMs, target, downMs: 100 })),
-      longerMs,
-    });
+    const only = resource !== undefined && { resource };
+    const stale = { kind: "staleFromWrite", ...triggerOf(stage, write), durationMs, ...only } as const;
+    const kills = ids.map((target): Kill => ({ kind: "kill", atMs: restartMs, target, downMs: 100 }));
+    const what = `${only ? `of only ${resource} ` : ""}${nameOf(write)}`;
+    return point(what, rank, stage, last, [stale, ...kills], longerMs);
   };
   const isDeletion = ({ verb }: RecordedWrite) => verb.startsWith("delete");
   const step = stage.scenario.workload.at(-1);
@@ -424,45 +387,41 @@ function staleRestarts(
 }
 
 /**
- * Creates points at which the operator misses a step because it is down, or misses a state because its watches get no
- * events.
+ * Creates points at which the operator misses a step because it is down, or misses a state, objects or the change of a
+ * Node because its watches get no events.
  */
-function missedStates(stage: Stage, next: Stage | undefined, { ids, hasWebhooks }: Operator): readonly RankedPoint[] {
+function* missedEvents(stage: Stage, later: readonly Stage[], { ids, hasWebhooks }: Operator): Generator<RankedPoint> {
   const { atMs, scenario, reference } = stage;
-  const down = ids.map((target): Fault => ({ kind: "kill", atMs: atMs - LEAD_MS, target, downMs: 3000 }));
-  if (isWait(stage)) return [point("before its scheduled work", 0, stage, stage, { faults: down })];
-  // While the operator is down, its own webhooks would block the user's command, unless that is a deletion.
-  const mayBeDown = !hasWebhooks || scenario.workload.at(-1)!.kind === "delete";
-  return [
-    ...(mayBeDown ? [point("before the user's command", 1, stage, stage, { faults: down })] : []),
-    ...(next === undefined
-      ? []
-      : [
-          point("until after the next command", 1, stage, next, {
-            workload: [gapFrom(stage, next.atMs + REACTION_MS)],
-          }),
-        ]),
-    ...reference.terminating.map((resource) =>
-      point(`while one of the ${resource} terminates`, 0, stage, stage, {
-        workload: [{ ...gapFrom(stage, scenario.phases.chaosMs), resource, when: "terminating" }],
-      }),
-    ),
-  ];
+  const [next] = later;
+  const down = ids.map((target): Kill => ({ kind: "kill", atMs: atMs - LEAD_MS, target, downMs: 3000 }));
+  if (isWait(stage)) yield point("before its scheduled work", 0, stage, stage, down);
+  else {
+    // While the operator is down, its own webhooks would block the user's command, unless that is a deletion.
+    const mayBeDown = !hasWebhooks || scenario.workload.at(-1)!.kind === "delete";
+    if (mayBeDown) yield point("before the user's command", 1, stage, stage, down);
+    if (next !== undefined)
+      yield point("until after the next command", 1, stage, next, [gapFrom(stage, next.atMs + REACTION_MS)]);
+    for (const resource of reference.terminating) {
+      const gap = { ...gapFrom(stage, scenario.phases.chaosMs), resource, when: "terminating" } as const;
+      yield point(`while one of the ${resource} terminates`, 0, stage, stage, [gap]);
+    }
+  }
+  if (next === undefined) return;
+  yield* missedObjects(stage, next, later[1]);
+  yield* missedNodeChange(stage, next);
 }
 
 /**
  * Creates points at which one resource's cache misses the objects that a step creates, while the other caches already
  * show the next command.
  */
-function missedObjects(stage: Stage, later: readonly Stage[]): readonly RankedPoint[] {
-  const [next, afterNext = next] = later;
-  if (next === undefined) return [];
+function missedObjects(stage: Stage, next: Stage, afterNext = next): readonly RankedPoint[] {
   const { created, writes } = stage.reference;
   const resources = [...new Set([...created].map(resourceOfId))].filter((one) => next.reference.watched.has(one));
   const isOfOperator = (resource: string) => writes.some((one) => one.verb === "create" && one.resource === resource);
   return resources.flatMap((resource) => {
     const of = (what: string, rank: number, last: Stage, untilMs: number) =>
-      point(`of only ${resource} ${what}`, rank, stage, last, { workload: [{ ...gapFrom(stage, untilMs), resource }] });
+      point(`of only ${resource} ${what}`, rank, stage, last, [{ ...gapFrom(stage, untilMs), resource }]);
     if (isOfOperator(resource)) {
       const gone = [...created].filter(
         (id) => resourceOfId(id) === resource && next.reference.outcome.recentlyDeleted.has(id),
@@ -471,7 +430,7 @@ function missedObjects(stage: Stage, later: readonly Stage[]): readonly RankedPo
       // that it is stuck.
       const rank = gone.some((id) => id.endsWith("*")) ? 0 : 2;
       const untilMs = next.scenario.phases.chaosMs - LEAD_MS;
-      return gone.length === 0 ? [] : [of("until the next command has removed them", rank, afterNext!, untilMs)];
+      return gone.length === 0 ? [] : [of("until the next command has removed them", rank, afterNext, untilMs)];
     }
     // The custom resource that the next step creates may refer to this one.
     const isOther = (id: string) => resourceOfId(id) !== resource && isCustom(resourceOfId(id));
@@ -484,13 +443,13 @@ function missedObjects(stage: Stage, later: readonly Stage[]): readonly RankedPo
  * Creates a point at which the cache misses the change of a Node, while the next command makes the operator write to
  * one. Nodes have many writers, and an operator that writes without a resource version may undo that change.
  */
-function missedNodeChange(stage: Stage, next: Stage | undefined): readonly RankedPoint[] {
+function missedNodeChange(stage: Stage, next: Stage): readonly RankedPoint[] {
   const isOfNode = ({ scenario }: Stage) => changesNode(scenario.workload.findLast(isStep)!);
-  if (next === undefined || !isOfNode(stage) || isOfNode(next)) return [];
+  if (!isOfNode(stage) || isOfNode(next)) return [];
   const write = next.reference.writes.find(({ resource }) => resource === "nodes");
   if (write === undefined) return [];
   const gap = { ...gapFrom(stage, Math.ceil(write.atUs / 1_000_000) * 1000 + 1000), resource: "nodes" };
-  return [point("of only nodes until the operator writes one", -1, stage, next, { workload: [gap] })];
+  return [point("of only nodes until the operator writes one", -1, stage, next, [gap])];
 }
 
 /** Returns a fault in which the watches get no events, from just before the stage's step until `untilMs`. */

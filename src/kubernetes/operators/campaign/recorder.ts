@@ -227,12 +227,10 @@ export class Recorder {
         if (!isCompared(resource, object, this.#ignored(resource, object.metadata.name))) continue;
         objects.getOrInsert(idOf(resource, object), []).push(this.#contentOf(resource, object));
       }
-    const created = new Map(this.#created);
-    const deleted = new Map(this.#deleted);
     this.#outcome = {
       objects,
-      created,
-      deleted,
+      created: new Map(this.#created),
+      deleted: new Map(this.#deleted),
       recentlyDeleted: new Set(this.recent.deleted),
       outdated: new Set(this.#outdated),
       rolledOut: new Set(this.#rolledOut),

@@ -70,9 +70,7 @@ export function recordingSuite(
 ): RecordingSuite {
   const base = parts.suite;
   const interceptors = new WeakMap<object, Interceptor>();
-  const recorders = new WeakMap<object, Recorder>();
-  /** For each run, the kubelet of each node that joins later. */
-  const addedKubelets = new WeakMap<object, ReadonlyMap<string, ProcessId>>();
+  const runs = new WeakMap<object, { readonly recorder: Recorder; kubeletOf(node: string): ProcessId }>();
   const hasStandby = ({ workload }: Scenario) =>
     parts.ids.length === 1 && workload.some(({ kind }) => kind === "pausedLeader");
   return {
@@ -129,16 +127,15 @@ export function recordingSuite(
         if (error !== null) recorder.faultErrors.onError(error.message, world.now);
         return error;
       };
-      recorders.set(world, recorder);
       const sharedUs = sharedUntilUs(scenario);
       const isWorthRecording = () =>
         injected.length === 0 && world.now < Math.min(sharedUs, Math.max(healUs, recorder.activeUs) + SHARED_IDLE_US);
       if (parts.ids.length <= STEP_CACHES_MAX)
         for (const { config } of world.processes) if (isProgramConfig(config)) shareSteps(config, isWorthRecording);
       const { kubelets, nodes } = topologyOf(withAddedNodes(scenario).system);
-      const added = new Map(addedNodesOf(scenario).map((node) => [node, kubelets[nodes.indexOf(node)]!]));
-      addedKubelets.set(world, added);
-      for (const kubelet of added.values()) world.retire(kubelet);
+      const kubeletOf = (node: string) => kubelets[nodes.indexOf(node)]!;
+      for (const node of addedNodesOf(scenario)) world.retire(kubeletOf(node));
+      runs.set(world, { recorder, kubeletOf });
       if (hasStandby(scenario)) world.schedule(0, () => world.kill(STANDBY, "waits as a standby"));
       const hooks = onRun(recorder, scenario, world);
       return {
@@ -154,14 +151,15 @@ export function recordingSuite(
       };
     },
     probe(world, poll) {
-      recorders.get(world)!.onPoll();
+      runs.get(world)!.recorder.onPoll();
       base.probe(world, poll);
     },
     perform(world, operation, index, self) {
-      if (isStep(operation)) recorders.get(world)!.onOperation();
-      if (isApiFault(operation)) recorders.get(world)!.onFault(operation.durationMs * 1000);
+      const { recorder, kubeletOf } = runs.get(world)!;
+      if (isStep(operation)) recorder.onOperation();
+      if (isApiFault(operation)) recorder.onFault(operation.durationMs * 1000);
       if (isWriteFault(operation)) interceptors.get(world.system)!.arm(writeFaultOf(operation));
-      else if (operation.kind === "addNode") world.reinstate(addedKubelets.get(world)!.get(operation.node)!);
+      else if (operation.kind === "addNode") world.reinstate(kubeletOf(operation.node));
       else if (operation.kind !== "wait" && !isRestart(operation)) base.perform(world, operation, index, self);
     },
   };
@@ -255,22 +253,15 @@ function inject(world: World<OperatorTypes>, what: Injection, recorder: Recorder
 function describeInjection({ fault, write, program, us }: Injection): string {
   const request = `"${describeWrite(write)}"`;
   const time = formatMicros(us);
-  switch (fault.kind) {
-    case "crashAfterWrite":
-      return `${program} is killed for ${time} right after ${request}`;
-    case "lostAnswer":
-      return `${request} takes effect, but ${program} gets a timeout`;
-    case "slowAnswer":
-      return `${request} takes effect, but ${program} gets the answer only after ${time}`;
-    case "conflict":
-      return `somebody else changes the object right before ${request} of ${program}`;
-    case "failedWrite":
-      return `${request} of ${program} fails with an internal error${us > 0 ? `, and keeps failing for ${time}` : ""}`;
-    case "laggingCache":
-      return `the cache of ${program} does not show ${request} for ${time}`;
-    case "staleFromWrite":
-      return `an API server keeps the ${fault.resource ?? "state"} before ${request} of ${program}`;
-    case "pausedLeader":
-      return `${program} is paused for ${time} right after ${request}`;
-  }
+  const stale = ("resource" in fault ? fault.resource : undefined) ?? "state";
+  return {
+    crashAfterWrite: `${program} is killed for ${time} right after ${request}`,
+    lostAnswer: `${request} takes effect, but ${program} gets a timeout`,
+    slowAnswer: `${request} takes effect, but ${program} gets the answer only after ${time}`,
+    conflict: `somebody else changes the object right before ${request} of ${program}`,
+    failedWrite: `${request} of ${program} fails with an internal error${us > 0 ? `, and keeps failing for ${time}` : ""}`,
+    laggingCache: `the cache of ${program} does not show ${request} for ${time}`,
+    staleFromWrite: `an API server keeps the ${stale} before ${request} of ${program}`,
+    pausedLeader: `${program} is paused for ${time} right after ${request}`,
+  }[fault.kind];
 }

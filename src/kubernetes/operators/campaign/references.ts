@@ -194,19 +194,8 @@ export class References {
   #of(scenario: Scenario, variant: number, untilUs = 0, delays: readonly SlowAnswer[] = []): Reference {
     const steps = scenario.workload.filter(isStep);
     const { system, calendarStartMs, usesManifests, createdLater, kernel } = scenario;
-    const key = hashTexts([
-      digestOf(system),
-      JSON.stringify([
-        steps,
-        calendarStartMs,
-        usesManifests,
-        createdLater,
-        kernel?.tcpTimers === false,
-        variant,
-        untilUs,
-        delays,
-      ]),
-    ]);
+    const inputs = [steps, calendarStartMs, usesManifests, createdLater, kernel?.tcpTimers === false];
+    const key = hashTexts([digestOf(system), JSON.stringify([...inputs, variant, untilUs, delays])]);
     const run = () => this.#run(withDelays(this.#faultFree(scenario, steps, variant, untilUs), delays), untilUs);
     // Each thread makes its first run itself, so that all threads load the program at the same time.
     const shared = this.#cache.size === 0 ? null : this.shared;
@@ -271,24 +260,20 @@ export class References {
       }),
     };
     let undecidedReason: string | undefined;
-    const properties = this.#parts.adapt([rests]).map(
-      (property): Property<OperatorTypes> => ({
-        ...property,
-        monitor(context) {
-          const monitor = property.monitor({
-            ...context,
-            undecided(reason) {
-              undecidedReason ??= reason;
-              context.undecided(reason);
-            },
-          });
-          requestLoopsOf(context).onLoop(() => {
-            repeatsRequest = true;
-          });
-          return monitor;
-        },
-      }),
-    );
+    const properties = this.#parts.adapt([rests]).map<Property<OperatorTypes>>((property) => ({
+      ...property,
+      monitor(context) {
+        const undecided = (reason: string) => {
+          undecidedReason ??= reason;
+          context.undecided(reason);
+        };
+        const monitor = property.monitor({ ...context, undecided });
+        requestLoopsOf(context).onLoop(() => {
+          repeatsRequest = true;
+        });
+        return monitor;
+      },
+    }));
     const { verdict, virtualUs } = runScenario({ ...suite, properties }, scenario);
     const steps = scenario.workload.filter(isStep);
     const answers = answersIn(scenario, recorder);

@@ -9,11 +9,10 @@ import { decode, withDefault } from "../../../engine/harness/suite/schema.ts";
 import type { FaultPlan } from "../../../engine/harness/suite/search-hooks.ts";
 import type { AnySuite, Profile } from "../../../engine/harness/suite/suite.ts";
 import { learnSecrets } from "../../../engine/narration/known-secrets.ts";
-import { CALENDAR_START_MS } from "../../../programs/sandbox/calendar.ts";
 import { languageOf } from "../../../programs/sandbox/programs.ts";
 import { secretValuesIn } from "../../cluster/scenario/scenario-secrets.ts";
 import { withOwnObjects } from "../cluster/followed-manifests.ts";
-import { FAULTS, smallCluster } from "../cluster/generate.ts";
+import { FAULTS, smallScenario } from "../cluster/generate.ts";
 import { describeUndefined } from "../cluster/installation/index.ts";
 import { simplifyKernel } from "../cluster/kernel-variations.ts";
 import { asksForSamples, type ClusterSimulation, clusterParts, DEFAULT_SETTLE_MS } from "../cluster/suite.ts";
@@ -142,16 +141,9 @@ function operatorSuite(name: string, simulation: ClusterSimulation, parts: Clust
 
   const makePlan = (seed: number, profile: Profile, given?: readonly unknown[]) => {
     const workloads = given === undefined ? ownWorkloads : workloadsOf(given);
-    const setup = { ...parts, objects: given ?? installation.objects, hasAccount: installation.account !== null };
-    const bases = (parts.options.nodes === undefined ? NODE_COUNTS : [parts.spec.nodes]).map((nodes) => {
-      const system = smallCluster(setup, nodes);
-      const fields = {
-        suite: recording.name,
-        system,
-        phases: { chaosMs: 0, settleMs },
-        calendarStartMs: CALENDAR_START_MS,
-      };
-      const base = decode(schema, fields, `a scenario of ${name}`) as Scenario;
+    const setup = { ...parts.setup, objects: given ?? installation.objects };
+    const bases = (setup.options.nodes === undefined ? NODE_COUNTS : [setup.spec.nodes]).map((nodes) => {
+      const base = decode(schema, smallScenario(setup, nodes), `a scenario of ${name}`) as Scenario;
       return given === undefined ? parts.followed.refer(base) : withOwnObjects(base);
     });
     const areOwn = resources !== undefined;
@@ -160,23 +152,9 @@ function operatorSuite(name: string, simulation: ClusterSimulation, parts: Clust
       (setup.objects ?? []).some((one) => (one as KubeObject).kind.endsWith("WebhookConfiguration"));
     const awaitsEvents = languageOf(simulation.program!) === "node";
     const obstacleOf = (one: Reference) => objectionToCopies(workloads?.copies ?? [], one) ?? failureOf(one);
-    const planner = new Planner(
-      {
-        bases,
-        workloads,
-        areOwn,
-        ids,
-        hasWebhooks,
-        awaitsEvents,
-        restartsAtRest,
-        kinds,
-        references,
-        failureOf: obstacleOf,
-      },
-      seed,
-      profile,
-    );
-    return { planner, workloads };
+    const operator = { ids, hasWebhooks, awaitsEvents, restartsAtRest };
+    const planSetup = { ...operator, bases, workloads, areOwn, kinds, references, failureOf: obstacleOf };
+    return { planner: new Planner(planSetup, seed, profile), workloads };
   };
   let last: ({ readonly key: string } & ReturnType<typeof makePlan>) | null = null;
   const planOf = (

@@ -14,6 +14,7 @@ import {
   type OrderedMap,
   type ProcessId,
   type Step,
+  StepEffects,
 } from "../../../../models/kernel/index.ts";
 import type { ApiResponse, ApiServerMessage, ReviewOutcome, UserName } from "../../../../models/machinery/api.ts";
 import { DEFINITIONS, RESOURCES } from "../../../../models/machinery/resources.ts";
@@ -41,9 +42,8 @@ import {
 } from "../../cluster/http/index.ts";
 import { bodyEncoding } from "../../cluster/http/protobuf-writer.ts";
 import { chunkText, closesConnection, parseRequest, responseText, streamHead } from "./connections.ts";
-import type { Line, RunAnswers, Stream } from "./pods/answers.ts";
+import { type Line, logOf, type RunAnswers, type Stream } from "./pods/answers.ts";
 import { startInContainer } from "./pods/exec.ts";
-import { logOf } from "./pods/logs.ts";
 import { openPort } from "./pods/ports.ts";
 import { authOf, DEFAULT_USER, SIMULATED } from "./service-account.ts";
 import {
@@ -126,7 +126,8 @@ export function withHttpApi(server: Machine<ApiServerTypes>, clients: Clients): 
       const { state, effects } = server.boot(durable, config, reading);
       // After a power failure, tell the programs that their connections to this server are gone.
       const message: Gone = { kind: "gone", ...(rebootsSilently && { acknowledged: "answered" as const }) };
-      const gone = reading.hostBoots === 1 ? [] : Array.from(programs, (to) => send(to, message));
+      const gone =
+        reading.hostBoots === 1 ? [] : Array.from(programs, (to) => ({ kind: "send", to, message }) as const);
       const open = { connections: emptyOrderedMap<Connection>(), webhooks: emptyOrderedMap<WebhookCall>() };
       return { state: { ...state, ...open, serviceChanges: 0 }, effects: [...effects, ...gone] };
     },
@@ -162,10 +163,6 @@ function isReview(effect: Effect<ApiServerTypes>): boolean {
   return effect.kind === "send" && effect.to === WEBHOOK_PROCESS;
 }
 
-function send(to: ProcessId, message: ProgramTypes["message"]): Effect<HttpApiTypes> {
-  return { kind: "send", to, message };
-}
-
 /**
  * Returns the wrapped API server's new state, with the HTTP layer's fields carried over from the state `before` the
  * step.
@@ -178,26 +175,24 @@ function joined(after: ApiServerState, before: ServedState): ServedState {
 }
 
 /** A single step of the HTTP layer, during which the wrapped API server may take several steps. */
-class HttpTurn {
+class HttpTurn extends StepEffects<HttpApiTypes> {
   state: ServedState;
   readonly #server: Machine<ApiServerTypes>;
   readonly #clients: Clients;
-  readonly #clock: ClockReading;
-  readonly #effects: Effect<HttpApiTypes>[] = [];
   readonly #servicesBefore: object;
 
-  constructor(server: Machine<ApiServerTypes>, clients: Clients, state: ServedState, { now, wall }: ClockReading) {
+  constructor(server: Machine<ApiServerTypes>, clients: Clients, state: ServedState, clock: ClockReading) {
+    super(clock);
     this.#server = server;
     this.#clients = clients;
     this.state = state;
-    this.#clock = { now, wall };
     this.#servicesBefore = clients.answers.state.snapshot;
   }
 
   done(): Step<HttpApiTypes> {
     if (this.#clients.answers.state.snapshot !== this.#servicesBefore)
       this.state = { ...this.state, serviceChanges: this.state.serviceChanges + 1 };
-    return { state: this.state, effects: this.#effects };
+    return { state: this.state, effects: this.effects };
   }
 
   /** Handles a packet from a program. */
@@ -220,7 +215,7 @@ class HttpTurn {
     }
     const connection = mapGet(this.state.connections, id);
     if (connection === undefined) {
-      if (kind === "data") this.#effects.push(send(from, { kind: "reset", connection: id, side: "client" }));
+      if (kind === "data") this.send(from, { kind: "reset", connection: id, side: "client" });
     } else if (kind === "data") {
       if (connection.stream !== undefined) this.#continue(id, connection.stream(text, this.#line(id)));
       else {
@@ -246,7 +241,7 @@ class HttpTurn {
       const connection = id === "" ? undefined : mapGet(this.state.connections, id);
       if (connection !== undefined && askedId(id, connection) === asked)
         this.#answer(id, connection, (effect as { readonly message: ApiServerMessage }).message);
-      else if (id === "") this.#effects.push(effect);
+      else if (id === "") this.effects.push(effect);
     }
   }
 
@@ -258,7 +253,7 @@ class HttpTurn {
     const { namespace } = this.#clients;
     const stream =
       host === undefined ? undefined : openPort({ connection: id, host, port, namespace }, this.#line(id, from));
-    this.#effects.push(send(from, { kind: stream === null ? "refused" : "accept", connection: id, side: "client" }));
+    this.send(from, { kind: stream === null ? "refused" : "accept", connection: id, side: "client" });
     if (stream === null) return;
     this.#keep(id, { client: from, text: "", requests: 0, waiting: null });
     if (stream !== undefined) this.#continue(id, stream("", this.#line(id)));
@@ -287,8 +282,7 @@ class HttpTurn {
       return;
     }
     this.#dialWebhook(review, addresses);
-    const us = call.timeoutSeconds * 1_000_000;
-    this.#effects.push({ kind: "setTimer", name: WEBHOOK + id, minUs: us, maxUs: us });
+    this.setTimer(WEBHOOK + id, call.timeoutSeconds * 1_000_000);
   }
 
   #dialWebhook(review: WebhookReview, [first, ...others]: readonly WebhookAddress[]): void {
@@ -296,13 +290,13 @@ class HttpTurn {
     const { id } = review;
     this.state = { ...this.state, webhooks: mapSet(this.state.webhooks, id, { to, others, review, text: "" }) };
     const connect = { kind: "connect", connection: id, side: "server", port, from: 1 };
-    this.#effects.push(send(to, connect));
+    this.send(to, connect);
   }
 
   #hearWebhook(id: string, webhook: WebhookCall, kind: string, text: string): void {
     const { to, review } = webhook;
     if (kind === "accept") {
-      this.#effects.push(send(to, { kind: "data", connection: id, side: "server", text: webhookRequest(review) }));
+      this.send(to, { kind: "data", connection: id, side: "server", text: webhookRequest(review) });
     } else if (kind === "data") {
       const all = webhook.text + text;
       const outcome = webhookAnswer(all);
@@ -317,8 +311,8 @@ class HttpTurn {
     const webhook = mapGet(this.state.webhooks, id);
     if (webhook === undefined) return;
     this.state = { ...this.state, webhooks: mapDelete(this.state.webhooks, id) };
-    this.#effects.push({ kind: "cancelTimer", name: WEBHOOK + id });
-    this.#effects.push(send(webhook.to, { kind: "end", connection: id, side: "server" }));
+    this.cancelTimer(WEBHOOK + id);
+    this.send(webhook.to, { kind: "end", connection: id, side: "server" });
     this.#tellReview(webhook.review, outcome);
   }
 
@@ -370,7 +364,7 @@ class HttpTurn {
     // A server that has just started does not know the accounts and their roles yet.
     if (isOwn && this.state.reflector.revision === 0)
       return { asked: { kind: "answered", response: toStatusResponse(notReady()) }, user: DEFAULT_USER };
-    const auth = authOf(this.state, this.#clock.wall, hasAccount);
+    const auth = authOf(this.state, this.wall, hasAccount);
     return { asked: parseApiRequest(sent, custom, auth), user: DEFAULT_USER };
   }
 
@@ -379,17 +373,15 @@ class HttpTurn {
     if (message.kind === "apiAnswer" && waiting?.kind === "call") {
       const { http, asked } = waiting;
       this.#clients.onAnswer(connection.client, message.response);
-      let response = toHttpResponse(asked, message.response, this.#clock.wall);
+      let response = toHttpResponse(asked, message.response, this.wall);
       if (asked.form.kind === "log" && response.status === 200)
         response = { ...response, body: logOf(objectOf(message.response)!, asked.form.container, this.#line(id)) };
       this.#respond(id, http, responseText(response, http));
     } else if (message.kind === "apiWatchEvents" && waiting?.kind === "watch") {
       this.#open(id);
       if (message.events.length === 0) return;
-      this.#write(
-        id,
-        watchChunk(waiting.asked, watchLines(waiting.asked, message.events, !waiting.isTold, this.#clock.wall)),
-      );
+      const lines = watchLines(waiting.asked, message.events, !waiting.isTold, this.wall);
+      this.#write(id, watchChunk(waiting.asked, lines));
       const told = mapGet(this.state.connections, id)!;
       this.#keep(id, { ...told, waiting: { ...waiting, isOpen: true, isTold: true } });
     } else if (message.kind === "apiWatchEnd" && waiting?.kind === "watch") {
@@ -422,12 +414,12 @@ class HttpTurn {
 
   #write(id: string, text: string): void {
     const { client } = mapGet(this.state.connections, id)!;
-    this.#effects.push(send(client, { kind: "data", text, connection: id, side: "client" }));
+    this.send(client, { kind: "data", text, connection: id, side: "client" });
   }
 
   #close(id: string): void {
     const { client } = mapGet(this.state.connections, id)!;
-    this.#effects.push(send(client, { kind: "end", connection: id, side: "client" }));
+    this.send(client, { kind: "end", connection: id, side: "client" });
     this.#forget(id);
   }
 
@@ -444,7 +436,8 @@ class HttpTurn {
 
   /** Delivers a message to the wrapped API server and performs its effects. */
   #ask(from: ProcessId, message: ApiServerTypes["message"]): void {
-    const { state, effects } = this.#server.step(this.state, { kind: "receive", from, message, ...this.#clock });
+    const { now, wall } = this;
+    const { state, effects } = this.#server.step(this.state, { kind: "receive", from, message, now, wall });
     this.state = joined(state, this.state);
     this.carryOut(effects);
   }

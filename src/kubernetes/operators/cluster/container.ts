@@ -139,7 +139,7 @@ const API = "kubernetes.default.svc";
 export function inClusterConfig(
   config: ProgramConfig,
   apiServers: readonly ProcessId[],
-  account: AccountName | null = null,
+  account: AccountName | null,
   authority = SIMULATED,
 ): ProgramConfig {
   const namespace = account?.namespace ?? "default";

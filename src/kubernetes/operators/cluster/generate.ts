@@ -7,6 +7,7 @@ import { inTimeOrder, weighted } from "../../../engine/generators/arbitrary.ts";
 import { type Arbitrary, fc } from "../../../engine/harness/suite/fast-check.ts";
 import type { Profile } from "../../../engine/harness/suite/suite.ts";
 import type { Fault } from "../../../engine/simulator/faults.ts";
+import { CALENDAR_START_MS } from "../../../programs/sandbox/calendar.ts";
 import { type ClusterOperation, objectsStoredBy } from "../../cluster/scenario/operations.ts";
 import type { ClusterScenario } from "../../cluster/scenario/scenario.ts";
 import { type ClusterSpec, clusterWith } from "../../cluster/scenario/schema.ts";
@@ -37,7 +38,7 @@ export interface OperatorSetup {
   /** The processes that run the user's program (`ids`), and those that clients send requests to (`asked`). */
   readonly ids: readonly ProcessId[];
   readonly asked: readonly ProcessId[];
-  readonly faults?: readonly Fault["kind"][];
+  readonly faults: readonly Fault["kind"][] | undefined;
   readonly settleMs: number;
   /** Whether the programs have a service account. */
   readonly hasAccount?: boolean;
@@ -82,7 +83,7 @@ export function operatorScenario(profile: Profile, setup: OperatorSetup): Arbitr
     const images = [...spec.images, ...drawn.system.images];
     const stored = [...drawn.system.objects, ...drawn.workload.flatMap(objectsStoredBy)];
     const given = withAllKinds({ ...drawn.system, ...givenFields(options, spec), images }, stored);
-    const system = ids.length === 0 || setup.hasAccount === true ? given : withAdmission(given);
+    const system = ids.length === 0 || setup.hasAccount ? given : withAdmission(given);
     const { apiServers, nodes } = topologyOf(system);
     const scenario: OperatorScenario = {
       ...drawn,
@@ -120,12 +121,13 @@ function withOnlyFaults(scenario: ClusterScenario, kinds: readonly Fault["kind"]
 }
 
 /**
- * Returns a small cluster for an operator's workloads: one master, real-world durations, and little traffic while idle.
+ * Returns the fields of a scenario without workload and faults. Its cluster is small: one master, real-world durations,
+ * and little traffic while idle.
  */
-export function smallCluster(
-  { options, spec, objects = [], hasAccount }: Pick<OperatorSetup, "options" | "spec" | "objects" | "hasAccount">,
+export function smallScenario(
+  { suite, options, spec, objects = [], hasAccount, settleMs }: OperatorSetup,
   nodes: number,
-): ClusterSpec {
+) {
   const own = planUserObjects(objects);
   const count = options.nodes ?? Math.max(nodes, own.nodesMin);
   const { store } = quietSettings(spec.masters, spec.etcdMembers || spec.masters);
@@ -139,8 +141,9 @@ export function smallCluster(
     config: overlay(quiet, options.config ?? {}),
     objects: own.objects,
   });
-  const system = withAllKinds(small, own.objects);
-  return hasAccount === true ? system : withAdmission(system);
+  const whole = withAllKinds(small, own.objects);
+  const system = hasAccount ? whole : withAdmission(whole);
+  return { suite, system, phases: { chaosMs: 0, settleMs }, calendarStartMs: CALENDAR_START_MS };
 }
 
 /**

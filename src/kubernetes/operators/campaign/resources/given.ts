@@ -4,7 +4,7 @@ import type { Json, KubeObject } from "../../../../../models/machinery/kinds/ind
 import { mergePatch } from "../../../../../models/machinery/patch.ts";
 import { joinNames, printable } from "../../../../engine/narration/text.ts";
 import { manifestIdOf } from "../../cluster/followed-manifests.ts";
-import type { ResourceStep } from "../../cluster/resource-steps.ts";
+import type { ResourceStep } from "../../cluster/suite.ts";
 import type { Step } from "../scenario.ts";
 import { creation, deletion, statusUpdate, update } from "./steps.ts";
 import { identityOf, labelOf, refusalOf, type Subject, subjectOf } from "./subjects.ts";

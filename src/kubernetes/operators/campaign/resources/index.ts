@@ -6,7 +6,7 @@ import { type Arbitrary, fc } from "../../../../engine/harness/suite/fast-check.
 import { joinNames } from "../../../../engine/narration/text.ts";
 import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
 import { SUPPORT_ANNOTATION } from "../../cluster/installation/manifests.ts";
-import type { ResourceStep } from "../../cluster/resource-steps.ts";
+import type { ResourceStep } from "../../cluster/suite.ts";
 import type { Step } from "../scenario.ts";
 import { type Copy, copiesOf } from "./copies.ts";
 import { describeEdit, EDIT_KINDS, type Edit, editsOf } from "./edits.ts";

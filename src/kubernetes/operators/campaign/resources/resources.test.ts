@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { sentenceOf } from "../../../../engine/checkers/remarks.ts";
 import { sampleArbitrary } from "../../../../engine/harness/suite/fast-check.ts";
-import type { ResourceStep } from "../../cluster/resource-steps.ts";
+import type { ResourceStep } from "../../cluster/suite.ts";
 import { editsOf } from "./edits.ts";
 import { resourceWorkloads } from "./index.ts";
 import { nodeWorkloads } from "./nodes.ts";

@@ -25,8 +25,6 @@ import { accountOf, findDeployment, podOf, remarksOfChoice } from "./deployment.
 import { describeVaryingFields, type ReadManifests, readSimulationManifests, type Sample } from "./manifests.ts";
 import { installPepr } from "./pepr.ts";
 
-export { RULES } from "./manifests.ts";
-
 /** The options of a simulation that say how its program is installed. */
 export interface InstallationOptions {
   /**
@@ -74,18 +72,16 @@ export interface Installation {
   readonly webhookHosts: readonly ProcessId[];
   /** Returns the Pod object for a host. Null if the program does not replace a Deployment. */
   readonly podOf: ((id: ProcessId) => Pod) | null;
-  /** Returns the settings that a host gets in addition to the simulation's options. Null if there are none. */
-  readonly settingsOf: ((id: ProcessId) => Pick<ContainerSettings, "args" | "env" | "files"> & Authority) | null;
+  /**
+   * Returns the settings that a host gets in addition to the simulation's options, and the certificate of the cluster's
+   * authority. Null if there are none.
+   */
+  readonly settingsOf: ((id: ProcessId) => ContainerSettings & { readonly authority: string }) | null;
   /** The contents of the option `files` that no volume hides, by path. */
   readonly imageFiles: StringMap;
   readonly remarks: readonly Remark[];
   /** Renders the manifests again, and describes the fields that have changed. Returns null if none has. */
   readonly describeVaryingInput: () => string | null;
-}
-
-interface Authority {
-  /** The certificate of the cluster's authority. */
-  readonly authority: string;
 }
 
 const FIRST_HOST = "operator-1";

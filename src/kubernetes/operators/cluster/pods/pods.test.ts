@@ -2,9 +2,8 @@ import { constants, inflateSync } from "node:zlib";
 import { describe, expect, test } from "vitest";
 import type { KubeObject, Pod } from "../../../../../models/machinery/kinds/index.ts";
 import { endpointsAt } from "./addresses.ts";
-import type { Line, RunAnswers } from "./answers.ts";
+import { type Line, logOf, type RunAnswers } from "./answers.ts";
 import { type Command, upgrade } from "./exec-protocols.ts";
-import { logOf } from "./logs.ts";
 import { ServiceState } from "./service-state.ts";
 
 test("a log without an answer is empty, and is recorded", () => {
