@@ -18,11 +18,6 @@ const BATCHES_MAX = 3;
  */
 const RECONCILES_MAX = 3;
 
-export function snapshotOf(store: Store, resource: ResourceName): Snapshot {
-  const { objects, version } = tableOf(store, resource);
-  return { objects, version };
-}
-
 export function lagOf(fault: Lag["fault"], { objects, version }: Snapshot): Lag {
   return { fault, objects, version, batches: [], reconciles: 0 };
 }

@@ -2,13 +2,12 @@
 import { hashText } from "../../engine/simulator/hash.ts";
 import { labelOf } from "./client.ts";
 import { limitOfPeriods } from "./delays.ts";
-import { nextInTurn } from "./fairness.ts";
 import { isHotLoop } from "./hot-loops.ts";
 import { changesOutcome } from "./periodic-work.ts";
 import { quoteKey } from "./phrases.ts";
 import { textOfFields } from "./services.ts";
 import type { State, Transition } from "./state.ts";
-import type { Action, Steps } from "./world.ts";
+import { type Action, nextInTurn, type Steps } from "./world.ts";
 
 /** The numbers of effective reconciles of one key after which a run looks for the proof of a hot loop. */
 const SUSPICIOUS = [40, 160, 640];

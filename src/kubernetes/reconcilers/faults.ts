@@ -1,7 +1,9 @@
 /** The faults of reconcilers. */
+
 import { unreachable } from "../../../models/kernel/index.ts";
 import type { ResourceName } from "../../../models/machinery/api.ts";
-import { lagOf, snapshotOf } from "./caches.ts";
+import { tableOf } from "../suites/small-worlds/api.ts";
+import { lagOf } from "./caches.ts";
 import { labelOf } from "./client.ts";
 import { ANY_REQUEST, type FaultMove } from "./operations.ts";
 import type { Answer, Process, Request } from "./state.ts";
@@ -66,10 +68,10 @@ export function inject(turn: Turn, { fault, reconciler: who, cache, request: lab
 /** Such a fault counts as injected only once the cache differs from the store. */
 function injectIntoCache(turn: Turn, who: string, fault: Parameters<typeof lagOf>[0], resource: ResourceName): boolean {
   const { lags, oldList } = turn.process(who);
-  const snapshot = snapshotOf(turn.state.store, resource);
+  const { objects, version } = tableOf(turn.state.store, resource);
   if (fault === "staleRestart" ? oldList !== null : resource in lags) return false;
-  if (fault === "staleRestart") turn.change(who, { oldList: { ...snapshot, resource } });
-  else turn.setLag(who, resource, lagOf(fault, snapshot));
+  if (fault === "staleRestart") turn.change(who, { oldList: { objects, version, resource } });
+  else turn.setLag(who, resource, lagOf(fault, { objects, version }));
   return true;
 }
 

@@ -7,12 +7,11 @@ import { memoized } from "../../../models/kernel/index.ts";
 import type { KubeObject } from "../../../models/machinery/kinds/index.ts";
 import { isEvents, SIMULATED_ADDRESS } from "../operators/campaign/objects.ts";
 import { objectsOf } from "../suites/small-worlds/api.ts";
-import { nextInTurn } from "./fairness.ts";
 import { CLUSTER } from "./options.ts";
 import { textOfFields } from "./services.ts";
 import type { State, Task } from "./state.ts";
 import { TICK_US, withReconcilesPutBack } from "./turn.ts";
-import { BEGIN, type Steps } from "./world.ts";
+import { BEGIN, nextInTurn, type Steps } from "./world.ts";
 
 const CLOCK_CYCLE_US = 3 * TICK_US;
 

@@ -1,9 +1,11 @@
 /** The objects that a real cluster acts on, and that the cluster of reconcilers only stores. */
+
 import type { ResourceName } from "../../../models/machinery/api.ts";
 import type { KubeObject } from "../../../models/machinery/kinds/index.ts";
 import { valueAt } from "../../../models/machinery/meta.ts";
 import { DEFINITIONS } from "../../../models/machinery/resources.ts";
-import { objectsOf, type Store } from "../suites/small-worlds/api.ts";
+import type { Store } from "../suites/small-worlds/api.ts";
+import { objectsIn } from "./outcome.ts";
 import { isCustom } from "./resources.ts";
 
 const IGNORED_KINDS = [
@@ -22,9 +24,7 @@ export const IGNORED = [...IGNORED_KINDS, "ConversionWebhook", "LoadBalancer", U
 
 /** Returns the names of all that this cluster ignores in a store. */
 export function ignoredPartsIn(store: Store): readonly string[] {
-  return Object.keys(store.tables).flatMap((resource) =>
-    objectsOf(store, resource).flatMap((object) => ignoredPartOf(resource, object) ?? []),
-  );
+  return objectsIn(store).flatMap(([resource, object]) => ignoredPartOf(resource, object) ?? []);
 }
 
 /** Returns the name of what this cluster ignores about an object, or null. */

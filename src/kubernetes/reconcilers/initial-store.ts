@@ -54,7 +54,7 @@ export function initialStore(api: ApiServer, resources: Resources, simulation: R
   ];
   const has = (kind: string, name?: string) =>
     given.some(({ object }) => object.kind === kind && (name ?? object.metadata.name) === object.metadata.name);
-  let store = api.emptyStore;
+  let store = api.direct.initial;
   for (let i = 1; i <= nodes; i++)
     if (!has("Node", `node-${i}`)) store = api.share(write(store, withNodeLabels(registeredNode(`node-${i}`), i - 1)));
   if (!has("StorageClass")) store = api.serve(store, creationOf(resources, DEFAULT_CLASS), 0).store;

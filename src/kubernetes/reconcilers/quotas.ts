@@ -25,7 +25,7 @@ export function recountQuotas(api: ApiServer, before: Store, nowUs: Micros): Wri
   for (const quota of objectsOf<ResourceQuota>(before, QUOTAS)) {
     const outcome = resourceQuota.sync(turnFor(before, quota, nowUs), keyOf(quota));
     if (outcome.kind !== "call") continue;
-    const served = api.serveOnce(store, outcome.request, nowUs, MANAGER_USER);
+    const served = api.direct.serve(store, outcome.request, nowUs, MANAGER_USER);
     store = served.store;
     changes.push(...served.changes);
   }

@@ -37,14 +37,8 @@ export function singleFaultRuns(world: Steps, origin: State, caches: Caches): re
   const inTurns = faults
     .flatMap((fault) => runsWith(fault).map((run, turn) => ({ run, turn })))
     .sort((a, b) => a.turn - b.turn);
-  return [
-    ...stages.map(
-      ({ before }) =>
-        () =>
-          before,
-    ),
-    ...inTurns.map(({ run }) => run),
-  ];
+  const withoutFaults = stages.map((stage) => () => stage.before);
+  return [...withoutFaults, ...inTurns.map(({ run }) => run)];
 }
 
 function pathFrom(world: Steps, start: State): Path {
