@@ -1,8 +1,9 @@
 // The files of the project that `init` looks at. It never reads a real `.env`.
+
 import { existsSync, lstatSync, readdirSync, realpathSync } from "node:fs";
-import { dirname } from "node:path";
 import { parse } from "yaml";
 import { readFileText } from "../os/files.ts";
+import { foldersUpFrom } from "../os/packages.ts";
 import { checkDocumentText } from "../runner/files/document-limits.ts";
 import { join, relative, resolve } from "./paths.ts";
 
@@ -106,11 +107,9 @@ export class Project {
 
   /** The folder of a package that is installed for the folder `from`, relative to the root; null: it is not installed. */
   folderOf(name: string, from = "."): string | null {
-    for (let at = resolve(this.root, from); ; at = dirname(at)) {
-      const folder = join(at, "node_modules", name);
-      if (existsSync(folder)) return relative(this.root, folder);
-      if (dirname(at) === at) return null;
-    }
+    const places = foldersUpFrom(resolve(this.root, from)).map((above) => join(above, "node_modules", name));
+    const folder = places.find((place) => existsSync(place));
+    return folder === undefined ? null : relative(this.root, folder);
   }
 
   /** Returns the real folder of an installed package, following symbolic links such as those that pnpm creates. */

@@ -121,20 +121,6 @@ export function launchesOf(project: Project, command: Command): readonly Launch[
   });
 }
 
-/** A process type of a Procfile other than `web` and `release`, such as `worker`. */
-export interface BackgroundProcess {
-  readonly name: string;
-  /** The project file that its command starts, if there is one. */
-  readonly launch: Launch | undefined;
-}
-
-export function backgroundProcesses(project: Project): readonly BackgroundProcess[] {
-  return [...project.text("Procfile").matchAll(/^(?!web:|release:)([\w-]+):(.*)/gm)].map(([, name, line]) => ({
-    name: name!,
-    launch: commandsOf(project, line!).flatMap((command) => launchesOf(project, command))[0],
-  }));
-}
-
 /**
  * Returns the file that an npm package runs as its command (its `bin`), relative to the project. `usual` is the path
  * within the package to assume if its package.json names none.

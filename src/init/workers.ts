@@ -2,7 +2,10 @@
 import type { Databases } from "./databases.ts";
 import { withoutSecrets } from "./environment.ts";
 import type { Project } from "./project.ts";
-import { backgroundProcesses } from "./scripts.ts";
+import { commandsOf, launchesOf } from "./scripts.ts";
+
+/** Matches a process type of a Procfile other than `web` and `release`, such as `worker`, and its command. */
+const BACKGROUND_PROCESS = /^(?!web:|release:)([\w-]+):(.*)/gm;
 
 /** A program that the simulation runs as a service. */
 export interface Worker {
@@ -20,7 +23,8 @@ export function findWorkers(project: Project, main: string, { postgres, redis }:
   const workers: Worker[] = [];
   const missingSteps: string[] = [];
   if (postgres === null && redis === null) return { workers, missingSteps };
-  for (const { name, launch } of backgroundProcesses(project)) {
+  for (const [, name = "", line = ""] of project.text("Procfile").matchAll(BACKGROUND_PROCESS)) {
+    const [launch] = commandsOf(project, line).flatMap((command) => launchesOf(project, command));
     const isMain = launch?.file === main && launch.args.length === 0 && launch.command.env.size === 0;
     if (isMain) continue;
     const plain = name.toLowerCase().replaceAll("_", "-");
