@@ -85,12 +85,8 @@ function historyOf(length: number): string {
 function compare(name: string, now: string, before: string): Figure {
   const rounds = Array.from({ length: ROUNDS + 1 }, () => [cpuSeconds(now, name), cpuSeconds(before, name)]).slice(1);
   const [value, old] = [0, 1].map((column) => median(rounds.map((round) => round[column]!)));
-  return {
-    name,
-    value,
-    unit: "CPU s",
-    note: `${(value / old).toFixed(2)} times the ${old.toFixed(2)} s of ${RELEASE}`,
-  };
+  const note = `${(value / old).toFixed(2)} times the ${old.toFixed(2)} s of ${RELEASE}`;
+  return { name, value, unit: "CPU s", note };
 }
 
 /** The CPU time of a command with all its threads and child processes, as bash measures it. */
