@@ -17,8 +17,14 @@ const REMARKS_MAX = 5;
  * Creates the answer state for a new run, and registers it so that {@link answersOf} can find it through the run's
  * programs.
  */
-export function answersFor(programs: readonly object[], given: PodAnswers): RunAnswers {
-  const answers = { ...given, state: new ServiceState(), unanswered: new Set<string>() };
+export function answersFor(programs: readonly object[], { exec, logs, ports }: PodAnswers): RunAnswers {
+  const answers = {
+    ...(exec && { exec }),
+    ...(logs && { logs }),
+    ...(ports && { ports }),
+    state: new ServiceState(),
+    unanswered: new Set<string>(),
+  };
   for (const config of programs) RUNS.set(config, answers);
   return answers;
 }
