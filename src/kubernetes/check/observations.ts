@@ -2,11 +2,10 @@ import { indexValues } from "../../../models/machinery/client/indexers.ts";
 import { findCondition } from "../../../models/machinery/conditions.ts";
 import type { KubeObject, Pod, PodDisruptionBudget } from "../../../models/machinery/kinds/index.ts";
 import { isDeleting } from "../../../models/machinery/meta.ts";
-import { matchesLabels, selectorOf } from "../../../models/machinery/selectors.ts";
 import { attachedDisks, diskOnOtherNode } from "../cluster/driver/disks.ts";
 import { displayName, displayNameOf } from "../cluster/driver/names.ts";
 import type { Application } from "./application/index.ts";
-import { containersOf, podLabelsOf } from "./application/selection.ts";
+import { containersOf, covers } from "./application/selection.ts";
 import { type Observations, pausesBeforeStop } from "./deciding-fields.ts";
 import type { MeasuredSubjects, OutageMeter } from "./meter.ts";
 import type { ServiceFigures } from "./result.ts";
@@ -87,13 +86,7 @@ function heldClaimOf(trial: Trial, pods: readonly Pod[]): string | undefined {
 }
 
 export function budgetOf(trial: Trial, workload: KubeObject): PodDisruptionBudget | undefined {
-  return trial
-    .objects<PodDisruptionBudget>("poddisruptionbudgets")
-    .find(
-      ({ metadata, spec }) =>
-        metadata.namespace === workload.metadata.namespace &&
-        matchesLabels(selectorOf(spec.selector), podLabelsOf(workload)),
-    );
+  return trial.objects<PodDisruptionBudget>("poddisruptionbudgets").find((one) => covers(one, workload));
 }
 
 /** The index of the container that gets the requests. Of several, one that stops without a pause is the likeliest to drop them. */

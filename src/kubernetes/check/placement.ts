@@ -4,7 +4,6 @@ import { findCondition } from "../../../models/machinery/conditions.ts";
 import type { KubeObject, Node, Pod } from "../../../models/machinery/kinds/index.ts";
 import { isDeleting } from "../../../models/machinery/meta.ts";
 import { isPodReady } from "../../../models/machinery/pods.ts";
-import { matchesLabels, selectorOf } from "../../../models/machinery/selectors.ts";
 import { HOSTNAME_LABEL, ZONE_LABEL } from "../../../models/machinery/well-known.ts";
 import { entryPointName } from "../cluster/driver/ingress.ts";
 import { displayName, displayNameOf } from "../cluster/driver/names.ts";
@@ -14,7 +13,7 @@ import { podSpecOf } from "../cluster/manifests/index.ts";
 import type { KubectlCommand } from "../cluster/system/requests.ts";
 import { isForPeers } from "./application/guesses/service-roles.ts";
 import { type Application, withoutNeeds } from "./application/index.ts";
-import { isForOnePod, podLabelsOf, serviceKey } from "./application/selection.ts";
+import { isForOnePod, selectsPodsOf, serviceKey } from "./application/selection.ts";
 import { isKeptApart } from "./deciding-fields.ts";
 import { DRAINS, HANDOVER_SECONDS, includesIncident } from "./expectations.ts";
 import { type ModelledState, runExperiment } from "./experiment.ts";
@@ -211,10 +210,7 @@ export function isForcedApart(object: KubeObject, label: string): boolean {
     ...topologySpreadConstraints.filter(
       ({ whenUnsatisfiable, maxSkew }) => whenUnsatisfiable === "DoNotSchedule" && maxSkew === 1,
     ),
-  ].some(
-    ({ topologyKey, labelSelector }) =>
-      topologyKey === label && matchesLabels(selectorOf(labelSelector), podLabelsOf(object)),
-  );
+  ].some(({ topologyKey, labelSelector }) => topologyKey === label && selectsPodsOf(labelSelector, object));
 }
 
 /** Returns the keys of the Services that select all pods of a workload, rather than a single pod. */

@@ -2,8 +2,7 @@ import { pluralize } from "../../engine/narration/numbers.ts";
 import { joinNames, printable } from "../../engine/narration/text.ts";
 import { formatTable, wrapText } from "../../engine/reporters/format.ts";
 import { type Colors, NO_COLORS } from "../../engine/reporters/text.ts";
-import type { CheckFinding } from "../cluster/driver/names.ts";
-import { displayName } from "../cluster/driver/names.ts";
+import { type CheckFinding, displayName } from "../cluster/driver/names.ts";
 import { footnotesOf, rowTitle, serviceCell, workloadCell } from "./cells.ts";
 import { blockedIn } from "./expectations.ts";
 import type {

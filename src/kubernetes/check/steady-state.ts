@@ -4,7 +4,6 @@ import type {
   Job,
   KubeObject,
   Node,
-  StatefulSet,
 } from "../../../models/machinery/kinds/index.ts";
 import { isPodReady } from "../../../models/machinery/pods.ts";
 import { displayName, displayNameOf, type ObjectName, objectNameOf } from "../cluster/driver/names.ts";
@@ -17,6 +16,7 @@ import { isRemovedAfterSuccess } from "../cluster/manifests/hooks.ts";
 import { podSpecOf, prerequisitesOf } from "../cluster/manifests/index.ts";
 import { podMetadataOf } from "../cluster/manifests/pod-specs.ts";
 import { inInstallOrder } from "../cluster/scenario/user-manifests.ts";
+import { claimTemplatesOf } from "./application/selection.ts";
 import { awaitedBy } from "./awaited-resource.ts";
 import { ProgressDeadlines } from "./deadlines.ts";
 import { type Context, finding } from "./findings/context.ts";
@@ -143,7 +143,7 @@ function whyNotStarted(trial: Trial, object: KubeObject): string | null {
   const { name, namespace } = object.metadata;
   const { labels = {}, annotations = {} } = podMetadataOf(object);
   const spec = podSpecOf(object)!;
-  const claims = ((object as StatefulSet).spec.volumeClaimTemplates ?? []).map(({ metadata }) => metadata?.name);
+  const claims = claimTemplatesOf(object).map(({ metadata }) => metadata?.name);
   const volumes = [
     ...(spec.volumes ?? []).filter((volume) => !claims.includes(volume.name)),
     ...claims.map((claimName) => ({ name: claimName, persistentVolumeClaim: { claimName } })),

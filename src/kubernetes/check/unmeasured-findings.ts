@@ -1,14 +1,12 @@
 /** Finds the findings whose effect the figures of a limit's subject leave out. */
 
-import type { KubeObject, StatefulSet } from "../../../models/machinery/kinds/index.ts";
+import type { KubeObject } from "../../../models/machinery/kinds/index.ts";
 import { hasBackends, ROUTE_KINDS } from "../cluster/driver/ingress.ts";
 import { displayName, displayNameOf } from "../cluster/driver/names.ts";
-import { podSpecOf } from "../cluster/manifests/index.ts";
-import { POD_SPEC_PATHS } from "../cluster/manifests/pod-specs.ts";
-import { volumesOf } from "./application/guesses/replication.ts";
+import { POD_SPEC_PATHS, podSpecOf } from "../cluster/manifests/pod-specs.ts";
 import type { Application, Statement } from "./application/index.ts";
 import { type Scope, scopeOf } from "./application/scope.ts";
-import { serviceKey } from "./application/selection.ts";
+import { claimNamesOf, hasClaims, serviceKey } from "./application/selection.ts";
 import { isHarmless } from "./application/statements.ts";
 import { includesIncident } from "./expectations.ts";
 import { wrongAddressesOf } from "./findings/backends.ts";
@@ -109,14 +107,6 @@ function affecting(
     const isOfUsedKind = finding.id !== NOT_SIMULATED && USED_KINDS.includes(finding.kind);
     return isOfUsedKind ? used.has(displayName(finding)) : isAround(finding, scope);
   });
-}
-
-function claimNamesOf(workload: KubeObject): readonly string[] {
-  return volumesOf(workload).flatMap(({ persistentVolumeClaim }) => persistentVolumeClaim?.claimName ?? []);
-}
-
-function hasClaims(workload: KubeObject): boolean {
-  return claimNamesOf(workload).length > 0 || ((workload as StatefulSet).spec.volumeClaimTemplates ?? []).length > 0;
 }
 
 /** Returns the display names of the ConfigMaps, Secrets, claims and PriorityClass that the pods of a workload need. */

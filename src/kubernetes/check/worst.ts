@@ -1,5 +1,4 @@
-import type { ObjectName } from "../cluster/driver/names.ts";
-import { displayName } from "../cluster/driver/names.ts";
+import { displayName, type ObjectName } from "../cluster/driver/names.ts";
 import type { FailureFigures, IncidentResult, ServiceFigures, WorkloadFigures } from "./result.ts";
 
 /** The figures of one service or workload in each incident, taken from that incident's worst target. */

@@ -1,6 +1,5 @@
 import type { NodeSummary, ObservedStatus, PodSummary, ProcessSummary } from "../cluster/driver/health.ts";
-import type { Tone } from "../cluster/driver/status.ts";
-import { toneOfShare } from "../cluster/driver/status.ts";
+import { type Tone, toneOfShare } from "../cluster/driver/status.ts";
 import type { FeedEvent } from "./protocol.ts";
 
 interface Known {

@@ -1,8 +1,7 @@
 import { stringify } from "yaml";
 import { SCENARIO_VERSION } from "../../engine/formats/scenario.ts";
 import { runScenario } from "../../engine/harness/run/run.ts";
-import type { TraceEntry } from "../../engine/simulator/trace.ts";
-import { noticeKindOf } from "../../engine/simulator/trace.ts";
+import { noticeKindOf, type TraceEntry } from "../../engine/simulator/trace.ts";
 import type { NetworkScenario } from "../cluster/scenario/network.ts";
 import { networkSuite } from "../suites/network/suite.ts";
 

@@ -1,12 +1,11 @@
 import type { Container, PodDisruptionBudget } from "../../../../models/machinery/kinds/index.ts";
-import { matchesLabels, selectorOf } from "../../../../models/machinery/selectors.ts";
 import { displayNameOf, objectNameOf } from "../../cluster/driver/names.ts";
 import { desiredPodCount } from "../../cluster/manifests/index.ts";
 import type { Finding } from "../result.ts";
 import { knownProgramOf } from "./guesses/known-programs.ts";
 import { surgesInRollouts } from "./guesses/replication.ts";
 import { allowedStartSeconds } from "./guesses/timing.ts";
-import { containersOf, fieldOfContainer, podLabelsOf } from "./selection.ts";
+import { containersOf, covers, fieldOfContainer } from "./selection.ts";
 import { SECONDS_MAX } from "./statements.ts";
 import type { Program } from "./types.ts";
 
@@ -55,15 +54,10 @@ function twoInstances({ object, single }: Program): readonly Finding[] {
   if (single === null || !(single.isStated || hasSharedData)) return [];
   const about = { ...objectNameOf(object), id: "two-instances", severity: "warning" } as const;
   const replicas = desiredPodCount(object);
-  if (replicas > 1)
-    return [
-      {
-        ...about,
-        field: "spec.replicas",
-        text: `has ${replicas} replicas of a program that must run once (${single.evidence})`,
-        fix: "set replicas: 1",
-      },
-    ];
+  if (replicas > 1) {
+    const text = `has ${replicas} replicas of a program that must run once (${single.evidence})`;
+    return [{ ...about, field: "spec.replicas", text, fix: "set replicas: 1" }];
+  }
   if (!surgesInRollouts(object, replicas)) return [];
   const text = `starts a second pod in each rollout, although its program must run once (${single.evidence})`;
   return [{ ...about, field: "spec.strategy", text, fix: "set strategy.type: Recreate" }];
@@ -78,12 +72,9 @@ function weakBudget({ object, quorum }: Program, budgets: readonly PodDisruption
   const { members, majority } = quorum.value;
   return budgets.flatMap((budget) => {
     const { expectedPods = 0, desiredHealthy = 0 } = budget.status ?? {};
-    const isIts =
-      budget.metadata.namespace === object.metadata.namespace &&
-      matchesLabels(selectorOf(budget.spec.selector), podLabelsOf(object));
     const allowed = expectedPods - desiredHealthy;
-    if (!isIts || allowed <= Math.max(1, members - majority)) return [];
-    const finding: Finding = {
+    if (!covers(budget, object) || allowed <= Math.max(1, members - majority)) return [];
+    return {
       ...objectNameOf(budget),
       id: "budget-below-quorum",
       key: object.metadata.name,
@@ -92,6 +83,5 @@ function weakBudget({ object, quorum }: Program, budgets: readonly PodDisruption
       text: `lets drains evict ${allowed} pods at once, but ${displayNameOf(object)} needs ${majority} of its ${members} members`,
       fix: "set maxUnavailable: 1",
     };
-    return [finding];
   });
 }

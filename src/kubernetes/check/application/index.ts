@@ -9,7 +9,6 @@ import { hiddenNeedsAmong } from "./guesses/hidden-needs.ts";
 import { inferQuorum, inferScalable, inferSingle, podCountOf, quorumOf } from "./guesses/replication.ts";
 import { type Configured, settingsOf } from "./guesses/settings.ts";
 import { inferPreStop, inferShutdown, inferStart } from "./guesses/timing.ts";
-import { awaitedHosts } from "./guesses/waits.ts";
 import { hostsIn } from "./providers.ts";
 import { containersOf, fieldOfContainer, serviceKey } from "./selection.ts";
 import type {
@@ -155,7 +154,7 @@ function programOf(
         : single === null
           ? inferScalable(object, containers, objects)
           : null,
-    ...inferNeeds(object, containers, hosts, awaitedHosts(object, objects), objects),
+    ...inferNeeds(object, containers, hosts, objects),
   };
 }
 

@@ -1,8 +1,17 @@
-import type { Container, Deployment, KubeObject, Service } from "../../../../models/machinery/kinds/index.ts";
+import type {
+  Container,
+  KubeObject,
+  LabelSelector,
+  PodDisruptionBudget,
+  Service,
+  StatefulSet,
+  Volume,
+} from "../../../../models/machinery/kinds/index.ts";
 import { isSidecar } from "../../../../models/machinery/pods.ts";
-import { matchesLabels, selectorOfLabels } from "../../../../models/machinery/selectors.ts";
+import { matchesLabels, selectorOf } from "../../../../models/machinery/selectors.ts";
 import { POD_INDEX_LABEL, POD_NAME_LABEL } from "../../../../models/machinery/well-known.ts";
-import { POD_SPEC_PATHS, podSpecOf } from "../../cluster/manifests/pod-specs.ts";
+import { backendService, backendsOf, hasBackends } from "../../cluster/driver/ingress.ts";
+import { podMetadataOf, podSpecFieldOf, podSpecOf } from "../../cluster/manifests/pod-specs.ts";
 
 /** Labels that the controller of a StatefulSet gives to each pod. */
 const OF_ONE_POD: readonly string[] = [POD_NAME_LABEL, POD_INDEX_LABEL];
@@ -14,11 +23,21 @@ export function selects({ metadata, spec }: Service, workload: KubeObject): bool
   const podName = spec.selector?.[POD_NAME_LABEL];
   if (podName !== undefined && podName.replace(/-\d+$/, "") !== workload.metadata.name) return false;
   const common = entries.filter(([key]) => workload.kind !== "StatefulSet" || !OF_ONE_POD.includes(key));
-  return matchesLabels(selectorOfLabels(Object.fromEntries(common)), podLabelsOf(workload));
+  return selectsPodsOf({ matchLabels: Object.fromEntries(common) }, workload);
+}
+
+/** Whether a selector matches the labels of a workload's pods. Namespaces are not compared. */
+export function selectsPodsOf(selector: LabelSelector | undefined, workload: KubeObject): boolean {
+  return matchesLabels(selectorOf(selector), podLabelsOf(workload));
+}
+
+/** Whether a budget applies to a pod, or to the pods of a workload. */
+export function covers({ metadata, spec }: PodDisruptionBudget, workload: KubeObject): boolean {
+  return metadata.namespace === workload.metadata.namespace && selectsPodsOf(spec?.selector, workload);
 }
 
 export function podLabelsOf(workload: KubeObject): Readonly<Record<string, string>> {
-  return (workload.kind === "Pod" ? workload : (workload as Deployment).spec.template).metadata?.labels ?? {};
+  return podMetadataOf(workload).labels ?? {};
 }
 
 /** Returns whether a Service selects only a single pod of a StatefulSet. */
@@ -35,10 +54,39 @@ export function containersOf(workload: KubeObject): readonly Container[] {
   return podSpecOf(workload)?.containers ?? [];
 }
 
-/** Returns the ports of the containers that keep running, including sidecars among the init containers. */
+/** Returns the containers that keep running, including sidecars among the init containers. */
+export function runningContainersOf(workload: KubeObject): readonly Container[] {
+  return [...containersOf(workload), ...(podSpecOf(workload)?.initContainers ?? []).filter(isSidecar)];
+}
+
 export function declaredPortsOf(workload: KubeObject): NonNullable<Container["ports"]> {
-  const sidecars = (podSpecOf(workload)?.initContainers ?? []).filter(isSidecar);
-  return [...containersOf(workload), ...sidecars].flatMap(({ ports = [] }) => ports);
+  return runningContainersOf(workload).flatMap(({ ports = [] }) => ports);
+}
+
+/** Returns the number of the port that a container declares with this name or number, if it has one. */
+export function declaredPort({ ports = [] }: Container, port: string | number): number | undefined {
+  return ports.find(({ name, containerPort }) => port === name || port === containerPort)?.containerPort;
+}
+
+export function volumesOf(workload: KubeObject): readonly (Volume & { hostPath?: { readonly path?: string } })[] {
+  return podSpecOf(workload)?.volumes ?? [];
+}
+
+export function mountsOf({ volumeMounts = [] }: Container) {
+  return volumeMounts as readonly { readonly name: string; readonly mountPath?: string; readonly readOnly?: boolean }[];
+}
+
+/** Returns the names of the claims in a workload's volumes. Claim templates are not among them. */
+export function claimNamesOf(workload: KubeObject): readonly string[] {
+  return volumesOf(workload).flatMap(({ persistentVolumeClaim }) => persistentVolumeClaim?.claimName ?? []);
+}
+
+export function claimTemplatesOf(workload: KubeObject): NonNullable<StatefulSet["spec"]["volumeClaimTemplates"]> {
+  return (workload as StatefulSet).spec.volumeClaimTemplates ?? [];
+}
+
+export function hasClaims(workload: KubeObject): boolean {
+  return claimNamesOf(workload).length > 0 || claimTemplatesOf(workload).length > 0;
 }
 
 /** Whether a container counts as ready as soon as it has been started. */
@@ -50,16 +98,15 @@ export function isUnprobed({ readinessProbe, startupProbe }: Container): boolean
 export function fieldOfContainer(workload: KubeObject, container: Container): string {
   const init = podSpecOf(workload)?.initContainers?.indexOf(container) ?? -1;
   const place = init < 0 ? `containers[${containersOf(workload).indexOf(container)}]` : `initContainers[${init}]`;
-  return `${POD_SPEC_PATHS[workload.kind]!.join(".")}.${place}`;
+  return `${podSpecFieldOf(workload)}.${place}`;
 }
 
-/** Returns the index of the container that declares the first port of a Service, or else 0. */
-export function servingIndexOf(workload: KubeObject, service: Service | undefined): number {
-  const { port, targetPort = port } = service?.spec.ports?.[0] ?? {};
-  const index = containersOf(workload).findIndex(({ ports = [] }) =>
-    ports.some(
-      ({ name, containerPort }) => targetPort === containerPort || (name !== undefined && targetPort === name),
-    ),
-  );
-  return Math.max(0, index);
+/** Returns those of `others` that are in the namespace of `object`. */
+export function besides<O extends KubeObject>(object: KubeObject, others: readonly O[]): readonly O[] {
+  return others.filter(({ metadata }) => metadata.namespace === object.metadata.namespace);
+}
+
+/** Whether an object is an Ingress or a route that has one of the Services as a backend. */
+export function routesTo(object: KubeObject, services: readonly Service[]): boolean {
+  return hasBackends(object) && backendsOf(object).some((backend) => backendService(object, backend, services));
 }

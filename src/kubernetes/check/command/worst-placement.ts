@@ -1,8 +1,9 @@
 /** Repeats the incidents that have limits with the pods of each workload on one node, and in one zone. */
-import type { KubeObject, StatefulSet } from "../../../../models/machinery/kinds/index.ts";
+import type { KubeObject } from "../../../../models/machinery/kinds/index.ts";
 import { displayName } from "../../cluster/driver/names.ts";
 import { podsOf } from "../../cluster/driver/workloads.ts";
 import { scopeOf } from "../application/scope.ts";
+import { claimTemplatesOf } from "../application/selection.ts";
 import { isHarmless } from "../application/statements.ts";
 import { dismissing } from "../claims.ts";
 import { includesIncident, isOfNodes } from "../expectations.ts";
@@ -115,7 +116,7 @@ function mostInOneDomain(trial: Trial, { name }: Workload, domain: Domain): numb
  * obstacle may be the assumed nodes, or the zones in which the simulation happened to create their volumes.
  */
 function isKeptFromSharing(object: KubeObject, domain: Domain, { nodes }: LimitedCheck): boolean {
-  const hasVolumes = ((object as StatefulSet).spec.volumeClaimTemplates ?? []).length > 0;
+  const hasVolumes = claimTemplatesOf(object).length > 0;
   const enclosing = DOMAINS.slice(DOMAINS.indexOf(domain));
   return enclosing.some(({ label }) => isForcedApart(object, label)) || (nodes.length > 0 && !hasVolumes);
 }

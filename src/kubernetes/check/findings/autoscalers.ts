@@ -9,8 +9,9 @@ import { pluralize } from "../../../engine/narration/numbers.ts";
 import { withArticle } from "../../../engine/narration/text.ts";
 import { displayNameOf } from "../../cluster/driver/names.ts";
 import { podSpecOf } from "../../cluster/manifests/index.ts";
+import { besides } from "../application/selection.ts";
 import type { Finding } from "../result.ts";
-import { besides, type Context, finding, ofKind, type Rule, runningContainersOf } from "./context.ts";
+import { type Context, containersIn, finding, ofKind, type Rule } from "./context.ts";
 
 export const autoscalers: Rule = (context) => {
   const all = ofKind<HorizontalPodAutoscaler>(context, "HorizontalPodAutoscaler");
@@ -40,13 +41,8 @@ function withoutTarget(autoscaler: HorizontalPodAutoscaler, context: Context): r
   const neighbours = besides(autoscaler, context.workloads);
   const mayExist = neighbours.length === 0 || besides(autoscaler, context.unseen).length > 0;
   const namesake = neighbours.find(({ metadata }) => metadata.name === name);
-  const hint =
-    namesake === undefined
-      ? didYouMean(
-          name,
-          neighbours.map(({ metadata }) => metadata.name),
-        )
-      : ` (it is ${withArticle(namesake.kind)})`;
+  const names = neighbours.map(({ metadata }) => metadata.name);
+  const hint = namesake === undefined ? didYouMean(name, names) : ` (it is ${withArticle(namesake.kind)})`;
   return [
     finding(autoscaler, "no-scale-target", mayExist ? "note" : "warning", {
       field: `spec.scaleTargetRef.${namesake === undefined ? "name" : "kind"}`,
@@ -98,10 +94,8 @@ function withoutRequests(
     // A limit is the default of a request.
     const asks = ({ resources }: Pick<Container, "resources">) =>
       name in { ...resources?.limits, ...resources?.requests };
-    const lacking = asks(podSpecOf(target)!)
-      ? undefined
-      : runningContainersOf(target).find(({ container }) => !asks(container));
-    if (lacking === undefined) return [];
+    const lacking = containersIn([target]).find(({ container }) => !asks(container));
+    if (lacking === undefined || asks(podSpecOf(target)!)) return [];
     return finding(target, "autoscaler-without-requests", "warning", {
       field: `${lacking.field}.resources`,
       key: name,

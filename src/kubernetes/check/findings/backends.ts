@@ -3,30 +3,27 @@ import type { RoleBinding } from "../../../../models/machinery/rbac.ts";
 import { nearestName } from "../../../engine/narration/nearest.ts";
 import { hasBackends, ingressFindings } from "../../cluster/driver/ingress.ts";
 import { displayNameOf } from "../../cluster/driver/names.ts";
-import { podSpecOf } from "../../cluster/manifests/index.ts";
-import { podSpecFieldOf } from "../../cluster/manifests/pod-specs.ts";
+import { podSpecFieldOf, podSpecOf } from "../../cluster/manifests/pod-specs.ts";
 import { localHostsIn, providersNamedIn, wrongPortsIn } from "../application/guesses/dependencies.ts";
-import { settingsOf } from "../application/guesses/settings.ts";
-import { containersOf, selects } from "../application/selection.ts";
+import { allSettingsOf, settingsOf } from "../application/guesses/settings.ts";
+import { besides, containersOf, selects } from "../application/selection.ts";
 import { referencesIn } from "../references.ts";
 import type { Finding } from "../result.ts";
-import { besides, type Context, finding, ofKind, type Rule } from "./context.ts";
+import { type Context, finding, ofKind, type Rule } from "./context.ts";
 
 /**
  * Rules that check references by name: from Ingresses, routes, webhooks and APIServices to Services, and from pods to
  * the objects that they use.
  */
 
+const NAME_A_SERVICE = "name an existing Service and one of its ports";
+
 export const backends: Rule = (context) =>
   context.objects.filter(hasBackends).flatMap((entry) =>
     ingressFindings(entry, ofKind<Service>(context, "Service")).map(({ hasService, ...found }): Finding => {
       // Operators create Services, too.
       const mayExist = !hasService && besides(entry, context.unseen).length > 0;
-      return {
-        ...found,
-        severity: mayExist ? "note" : "warning",
-        fix: "name an existing Service and one of its ports",
-      };
+      return { ...found, severity: mayExist ? "note" : "warning", fix: NAME_A_SERVICE };
     }),
   );
 
@@ -78,9 +75,9 @@ export const calledServices: Rule = (context) =>
           service === undefined
             ? `Service ${namespace}/${name}, which does not exist`
             : `port ${port} of Service ${namespace}/${name}, which has no such port`;
-        const fix = "name an existing Service and one of its ports";
+
         const text = `calls ${target}: ${effect}`;
-        found.getOrInsert(key, finding(caller, "no-backend", "warning", { field, key, text, fix }));
+        found.getOrInsert(key, finding(caller, "no-backend", "warning", { field, key, text, fix: NAME_A_SERVICE }));
       }
       return [...found.values()];
     });
@@ -168,11 +165,10 @@ export function wrongAddressesOf(
  */
 export const renamedHosts: Rule = (context) =>
   context.workloads.flatMap((workload) => {
-    const services = besides(workload, ofKind(context, "Service")) as readonly Service[];
+    const services = besides(workload, ofKind<Service>(context, "Service"));
     const { hostAliases = [] } = podSpecOf(workload) as { readonly hostAliases?: readonly { hostnames?: string[] }[] };
     const known = [...services.map(({ metadata }) => metadata.name), ...hostAliases.flatMap((one) => one.hostnames)];
-    const settings = containersOf(workload).flatMap((container) => settingsOf(workload, container, context.objects));
-    const hosts = settings.flatMap((setting) =>
+    const hosts = allSettingsOf(workload, context.objects).flatMap((setting) =>
       localHostsIn(setting, workload.metadata.namespace ?? "default").map((host) => ({ host, setting })),
     );
     const found = hosts.flatMap(({ host, setting }) => {

@@ -1,28 +1,20 @@
 import type { KubeObject, PodDisruptionBudget } from "../../../../models/machinery/kinds/index.ts";
-import { formatLabelSelector, matchesLabels, selectorOf } from "../../../../models/machinery/selectors.ts";
+import { formatLabelSelector } from "../../../../models/machinery/selectors.ts";
 import { POD_INDEX_LABEL, POD_NAME_LABEL } from "../../../../models/machinery/well-known.ts";
 import { displayNameOf } from "../../cluster/driver/names.ts";
 import { isRemovedAfterSuccess } from "../../cluster/manifests/hooks.ts";
-import { podMetadataOf } from "../../cluster/manifests/pod-specs.ts";
+import { besides, covers } from "../application/selection.ts";
 import type { Finding } from "../result.ts";
-import { besides, type Context, finding, ofKind, type Rule } from "./context.ts";
+import { type Context, finding, ofKind, type Rule } from "./context.ts";
 
 const FIELD = "spec.selector";
-
-function coveredBy(budget: PodDisruptionBudget, { workloads }: Context): readonly KubeObject[] {
-  const selector = selectorOf(budget.spec?.selector);
-  return besides(budget, workloads).filter((workload) => matchesLabels(selector, podMetadataOf(workload).labels));
-}
 
 export const budgets: Rule = (context) => {
   const all = ofKind<PodDisruptionBudget>(context, "PodDisruptionBudget");
   return all.flatMap((budget, i) => {
-    const covered = coveredBy(budget, context);
+    const covered = context.workloads.filter((one) => covers(budget, one));
     if (covered.length === 0) return withoutPods(budget, context);
-    return [
-      ...withoutScale(budget, covered),
-      ...all.slice(0, i).flatMap((other) => overlap(budget, other, covered, context)),
-    ];
+    return [...withoutScale(budget, covered), ...all.slice(0, i).flatMap((other) => overlap(budget, other, covered))];
   });
 };
 
@@ -34,13 +26,8 @@ function withoutPods(budget: PodDisruptionBudget, context: Context): readonly Fi
     [POD_NAME_LABEL, POD_INDEX_LABEL].some((label) => selector.includes(label));
   if (mayHavePods) return [];
   const text = `protects nothing: ${budget.spec?.selector === undefined ? "it has no selector" : `no pod has ${selector}`}`;
-  return [
-    finding(budget, "budget-without-pods", "warning", {
-      field: FIELD,
-      text,
-      fix: "select the labels of a pod template",
-    }),
-  ];
+  const fix = "select the labels of a pod template";
+  return [finding(budget, "budget-without-pods", "warning", { field: FIELD, text, fix })];
 }
 
 /**
@@ -76,11 +63,8 @@ function overlap(
   budget: PodDisruptionBudget,
   other: PodDisruptionBudget,
   covered: readonly KubeObject[],
-  context: Context,
 ): readonly Finding[] {
-  const shared = coveredBy(other, context).find(
-    (workload) => covered.includes(workload) && !["DaemonSet", "Job"].includes(workload.kind),
-  );
+  const shared = covered.find((workload) => covers(other, workload) && !["DaemonSet", "Job"].includes(workload.kind));
   if (shared === undefined || other.metadata.name === budget.metadata.name) return [];
   return [
     finding(budget, "two-budgets", "warning", {

@@ -1,10 +1,8 @@
-import type { Container, KubeObject } from "../../../../models/machinery/kinds/index.ts";
-import { isSidecar } from "../../../../models/machinery/pods.ts";
+import type { KubeObject } from "../../../../models/machinery/kinds/index.ts";
 import { structOfKind } from "../../../../models/machinery/types/index.ts";
 import { objectNameOf } from "../../cluster/driver/names.ts";
-import { podSpecOf } from "../../cluster/manifests/index.ts";
-import { podSpecFieldOf } from "../../cluster/manifests/pod-specs.ts";
 import type { Application } from "../application/index.ts";
+import { fieldOfContainer, runningContainersOf } from "../application/selection.ts";
 import type { Finding, Severity } from "../result.ts";
 
 /** The input of the rules that produce findings. */
@@ -51,22 +49,15 @@ export function isBuiltIn({ apiVersion, kind }: KubeObject): boolean {
   return structOfKind(apiVersion, kind) !== undefined;
 }
 
-export function besides(object: KubeObject, others: readonly KubeObject[]): readonly KubeObject[] {
-  return others.filter(({ metadata }) => metadata.namespace === object.metadata.namespace);
-}
-
-/** Returns a workload's long-running containers, including sidecars, each with its field path. */
-export function runningContainersOf(
-  workload: KubeObject,
-): readonly { readonly container: Container; readonly field: string }[] {
-  const { containers = [], initContainers = [] } = podSpecOf(workload) ?? {};
-  const at = podSpecFieldOf(workload);
-  return [
-    ...containers.map((container, i) => ({ container, field: `${at}.containers[${i}]` })),
-    ...initContainers.flatMap((container, i) =>
-      isSidecar(container) ? [{ container, field: `${at}.initContainers[${i}]` }] : [],
-    ),
-  ];
+/** Returns the long-running containers of the workloads, including sidecars, each with its field path. */
+export function containersIn(workloads: readonly KubeObject[]) {
+  return workloads.flatMap((workload) =>
+    runningContainersOf(workload).map((container) => ({
+      workload,
+      container,
+      field: fieldOfContainer(workload, container),
+    })),
+  );
 }
 
 export function finding(

@@ -1,11 +1,11 @@
 import type { KubeObject } from "../../../../models/machinery/kinds/index.ts";
 import { displayNameOf } from "../../cluster/driver/names.ts";
 import { comesFirst, hooksOf, isRecreatedByUpgrades } from "../../cluster/manifests/hooks.ts";
-import { podSpecOf } from "../../cluster/manifests/index.ts";
-import { podSpecFieldOf } from "../../cluster/manifests/pod-specs.ts";
+import { podSpecFieldOf, podSpecOf } from "../../cluster/manifests/pod-specs.ts";
+import { besides } from "../application/selection.ts";
 import { referencesIn } from "../references.ts";
 import type { Finding } from "../result.ts";
-import { besides, finding, ofKind, type Rule } from "./context.ts";
+import { finding, ofKind, type Rule } from "./context.ts";
 
 /**
  * Reports an installation hook that needs an object which is created only after the hook. The simulation cannot show
@@ -20,21 +20,16 @@ export const earlyHooks: Rule = ({ workloads, objects }) =>
         name: podSpecOf(hook)?.serviceAccountName,
         field: `${podSpecFieldOf(hook)}.serviceAccountName`,
       };
-      const late = [...(account.name === "default" ? [] : [account]), ...referencesIn(hook)].flatMap(
-        ({ kind, name, field }) => {
-          const given = besides(hook, objects).filter((one) => one.kind === kind && one.metadata.name === name);
-          return given.length > 0 && given.every((one) => hooksOf(one).length === 0)
-            ? [{ object: given[0]!, field }]
-            : [];
-        },
-      );
-      return late.slice(0, 1).map(({ object, field }) =>
-        finding(hook, "hook-before-its-objects", "warning", {
+      for (const { kind, name, field } of [...(account.name === "default" ? [] : [account]), ...referencesIn(hook)]) {
+        const given = besides(hook, objects).filter((one) => one.kind === kind && one.metadata.name === name);
+        if (given.length === 0 || given.some((one) => hooksOf(one).length > 0)) continue;
+        return finding(hook, "hook-before-its-objects", "warning", {
           field,
-          text: `holds up a first installation: it needs ${displayNameOf(object)}, which is created only after this hook`,
+          text: `holds up a first installation: it needs ${displayNameOf(given[0]!)}, which is created only after this hook`,
           fix: "make that object an earlier hook, or run this one after the installation",
-        }),
-      );
+        });
+      }
+      return [];
     });
 
 const REPORTED_HOOKS: readonly string[] = ["Deployment", "StatefulSet", "PersistentVolumeClaim"];

@@ -4,12 +4,12 @@ import { displayNameOf } from "../../cluster/driver/names.ts";
 import { desiredPodCount, podSpecOf } from "../../cluster/manifests/index.ts";
 import { isProxy } from "../application/guesses/dependencies.ts";
 import { checksOtherMembers, knownProgramOf } from "../application/guesses/known-programs.ts";
-import { findSetting, type Setting, settingsOf } from "../application/guesses/settings.ts";
+import { findSetting, type Setting, settingsOf, withoutFiles } from "../application/guesses/settings.ts";
 import { allowedStartSeconds, TELLING_DELAY_SECONDS } from "../application/guesses/timing.ts";
 import type { Program } from "../application/index.ts";
-import { containersOf } from "../application/selection.ts";
+import { besides, containersOf } from "../application/selection.ts";
 import type { Severity } from "../result.ts";
-import { besides, type Context, finding, type Rule, runningContainersOf } from "./context.ts";
+import { type Context, containersIn, finding, type Rule } from "./context.ts";
 
 interface Probed {
   readonly workload: KubeObject;
@@ -46,28 +46,23 @@ const CHECKS: readonly (readonly [id: string, Check])[] = [
 ];
 
 export const livenessProbes: Rule = (context) =>
-  context.workloads.flatMap((workload) =>
-    runningContainersOf(workload).flatMap(({ container, field }) => {
-      const { livenessProbe, startupProbe, name, image } = container;
-      const probe = livenessProbe ?? startupProbe;
-      if (probe === undefined) return [];
-      const program = context.application?.programs.get(displayNameOf(workload));
-      const isServer = (program?.services.length ?? 0) > 0 && !/exporter|metrics/.test(`${name} ${image}`);
-      const settings = settingsOf(workload, container, context.objects);
-      const probed = { workload, container, probe, program, settings, server: isServer ? program : undefined };
-      return CHECKS.flatMap(([id, check]) => {
-        // A startup probe can only kill a container while it starts.
-        const found = livenessProbe !== undefined || check === killsStart ? check(probed, context) : null;
-        if (found === null) return [];
-        const { severity = "warning", probeField = "livenessProbe", isOfProgram, ...details } = found;
-        return finding(workload, id, severity, {
-          field: `${field}.${probeField}`,
-          ...(!isOfProgram && { key: name }),
-          ...details,
-        });
-      });
-    }),
-  );
+  containersIn(context.workloads).flatMap(({ workload, container, field }) => {
+    const { livenessProbe, startupProbe, name, image } = container;
+    const probe = livenessProbe ?? startupProbe;
+    if (probe === undefined) return [];
+    const program = context.application?.programs.get(displayNameOf(workload));
+    const isServer = (program?.services.length ?? 0) > 0 && !/exporter|metrics/.test(`${name} ${image}`);
+    const settings = settingsOf(workload, container, context.objects);
+    const probed = { workload, container, probe, program, settings, server: isServer ? program : undefined };
+    return CHECKS.flatMap(([id, check]) => {
+      // A startup probe can only kill a container while it starts.
+      const found = livenessProbe !== undefined || check === killsStart ? check(probed, context) : null;
+      if (found === null) return [];
+      const { severity = "warning", probeField = "livenessProbe", isOfProgram, ...details } = found;
+      const place = { field: `${field}.${probeField}`, ...(!isOfProgram && { key: name }) };
+      return finding(workload, id, severity, { ...place, ...details });
+    });
+  });
 
 const DATABASE_VARIABLE =
   /(^|_)(DATABASE|DATASOURCE|DB|POSTGRES(QL|DB)?|MYSQL|MARIADB|PG)_*(URL|URI|HOST(NAME)?|DSN|CONNECTION(_STRING)?)$/i;
@@ -155,10 +150,6 @@ function killsStart(probed: Probed, context: Context): ReturnType<Check> {
     fix: `if it does, ${fix}`,
     isGuessed: true,
   };
-}
-
-function withoutFiles(settings: readonly Setting[]): readonly Setting[] {
-  return settings.filter(({ kind }) => kind !== "file");
 }
 
 function isMigratedByOthers(workload: KubeObject, { workloads, laterHooks = [] }: Context): boolean {

@@ -1,12 +1,10 @@
 import type { KubeObject, LabelSelector, ServicePort } from "../../../../models/machinery/kinds/index.ts";
-import { matchesLabels, selectorOf } from "../../../../models/machinery/selectors.ts";
 import { displayNameOf } from "../../cluster/driver/names.ts";
 import { podSpecOf } from "../../cluster/manifests/index.ts";
-import { podMetadataOf } from "../../cluster/manifests/pod-specs.ts";
 import { isForMetrics } from "../application/guesses/service-roles.ts";
-import { declaredPortsOf } from "../application/selection.ts";
+import { besides, declaredPortsOf, selectsPodsOf } from "../application/selection.ts";
 import type { Finding } from "../result.ts";
-import { besides, type Context, finding, isBuiltIn, type Rule } from "./context.ts";
+import { type Context, finding, isBuiltIn, type Rule } from "./context.ts";
 
 interface Peer {
   readonly podSelector?: LabelSelector;
@@ -26,7 +24,7 @@ interface TrafficRule {
 
 type Direction = "ingress" | "egress";
 
-interface NetworkPolicy extends KubeObject {
+export interface NetworkPolicy extends KubeObject {
   readonly spec?: {
     readonly podSelector?: LabelSelector;
     readonly policyTypes?: readonly string[];
@@ -50,8 +48,7 @@ function policiesOf(
     ({ spec: { podSelector = {}, policyTypes = [], egress = [] } = {} }) =>
       (policyTypes.length === 0
         ? direction === "ingress" || egress.length > 0
-        : policyTypes.some((type) => type.toLowerCase() === direction)) &&
-      matchesLabels(selectorOf(podSelector), podMetadataOf(workload).labels),
+        : policyTypes.some((type) => type.toLowerCase() === direction)) && selectsPodsOf(podSelector, workload),
   );
 }
 
@@ -72,16 +69,10 @@ export const egressWithoutDns: Rule = (context) => {
   const found = new Map<KubeObject, Finding>();
   for (const workload of context.workloads) {
     const [policy] = policiesBlockingDns(workload, context);
-    if (policy === undefined || found.has(policy)) continue;
+    if (policy === undefined) continue;
     const text = `lets ${displayNameOf(workload)} resolve no name: no rule of its egress reaches the cluster's DNS`;
-    found.set(
-      policy,
-      finding(policy, "egress-without-dns", "warning", {
-        field: "spec.egress",
-        text,
-        fix: "allow port 53 over UDP and TCP to kube-system",
-      }),
-    );
+    const fix = "allow port 53 over UDP and TCP to kube-system";
+    found.getOrInsert(policy, finding(policy, "egress-without-dns", "warning", { field: "spec.egress", text, fix }));
   }
   return [...found.values()];
 };
@@ -166,10 +157,8 @@ function blockerOf({ client, server, ports }: Call, direction: Direction, contex
  */
 function mayMatch({ podSelector = {}, namespaceSelector, ipBlock }: Peer, own: KubeObject, other: KubeObject): boolean {
   if (ipBlock !== undefined || podSpecOf(other)?.hostNetwork === true) return true;
-  return (
-    (namespaceSelector !== undefined || own.metadata.namespace === other.metadata.namespace) &&
-    matchesLabels(selectorOf(podSelector), podMetadataOf(other).labels)
-  );
+  const isInReach = namespaceSelector !== undefined || own.metadata.namespace === other.metadata.namespace;
+  return isInReach && selectsPodsOf(podSelector, other);
 }
 
 /**

@@ -3,13 +3,10 @@ import type { CheckedPod } from "../../../../models/apiserver/admission/pod-secu
 import { policyOf, violationsOf } from "../../../../models/apiserver/admission/pod-security/standards.ts";
 import { scaledValue } from "../../../../models/machinery/int-or-string.ts";
 import type { Deployment, KubeObject } from "../../../../models/machinery/kinds/index.ts";
-import { matchesLabels, selectorOf } from "../../../../models/machinery/selectors.ts";
 import { HOSTNAME_LABEL } from "../../../../models/machinery/well-known.ts";
 import { pluralize } from "../../../engine/narration/numbers.ts";
-import { desiredPodCount } from "../../cluster/manifests/index.ts";
-import { podMetadataOf, podSpecFieldOf, podSpecOf } from "../../cluster/manifests/pod-specs.ts";
-import { volumesOf } from "../application/guesses/replication.ts";
-import { declaredPortsOf } from "../application/selection.ts";
+import { desiredPodCount, podMetadataOf, podSpecFieldOf, podSpecOf } from "../../cluster/manifests/pod-specs.ts";
+import { declaredPortsOf, selectsPodsOf, volumesOf } from "../application/selection.ts";
 import { finding, ofKind, type Rule } from "./context.ts";
 
 /**
@@ -60,10 +57,7 @@ export const agentPriorities: Rule = ({ workloads }) =>
  */
 export const hostResolvers: Rule = ({ application }) =>
   [...(application?.programs.values() ?? [])].flatMap(({ object, needs: [need] }) => {
-    const { hostNetwork, dnsPolicy = "ClusterFirst" } = podSpecOf(object) as {
-      readonly hostNetwork?: boolean;
-      readonly dnsPolicy?: string;
-    };
+    const { hostNetwork, dnsPolicy = "ClusterFirst" } = podSpecOf(object)!;
     if (need === undefined || hostNetwork !== true || dnsPolicy !== "ClusterFirst") return [];
     return finding(object, "host-network-without-dns", "warning", {
       field: `${podSpecFieldOf(object)}.hostNetwork`,
@@ -97,9 +91,7 @@ function whyOnePerNode(workload: KubeObject): string | null {
   if (declaredPortsOf(workload).some(({ hostPort }) => hostPort || hostNetwork)) return "its host port";
   const repels = affinity?.podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.some(
     ({ topologyKey, labelSelector, matchLabelKeys = [] }) =>
-      topologyKey === HOSTNAME_LABEL &&
-      matchLabelKeys.length === 0 &&
-      matchesLabels(selectorOf(labelSelector), podMetadataOf(workload).labels),
+      topologyKey === HOSTNAME_LABEL && matchLabelKeys.length === 0 && selectsPodsOf(labelSelector, workload),
   );
   return repels ? "its required podAntiAffinity" : null;
 }

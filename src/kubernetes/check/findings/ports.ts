@@ -1,15 +1,21 @@
 import type { Container, KubeObject, Probe, Service, ServicePort } from "../../../../models/machinery/kinds/index.ts";
-import { matchesLabels, selectorOfLabels } from "../../../../models/machinery/selectors.ts";
-import { backendService, backendsOf, hasBackends } from "../../cluster/driver/ingress.ts";
 import { displayNameOf } from "../../cluster/driver/names.ts";
 import { SERVING_KINDS } from "../../cluster/driver/workloads.ts";
 import { hooksOf } from "../../cluster/manifests/hooks.ts";
 import { podMetadataOf, podSpecOf } from "../../cluster/manifests/pod-specs.ts";
 import { isForMetrics } from "../application/guesses/service-roles.ts";
 import { settingsOf } from "../application/guesses/settings.ts";
-import { declaredPortsOf, selects } from "../application/selection.ts";
-import type { Finding } from "../result.ts";
-import { besides, type Context, finding, ofKind, type Rule, runningContainersOf } from "./context.ts";
+import {
+  besides,
+  declaredPort,
+  declaredPortsOf,
+  routesTo,
+  runningContainersOf,
+  selects,
+  selectsPodsOf,
+} from "../application/selection.ts";
+import type { Finding, Severity } from "../result.ts";
+import { type Context, containersIn, finding, ofKind, type Rule } from "./context.ts";
 import { OF_HEADLESS } from "./keys.ts";
 import { selectedBy } from "./services.ts";
 
@@ -27,10 +33,10 @@ function portOfProbe(probe: Probe | undefined): { readonly port: string | number
 
 /** The probes whose port is a name that their container lacks (kubernetes pkg/probe/util.go, ResolveContainerPort). */
 function unresolvedProbesOf(workload: KubeObject) {
-  return runningContainersOf(workload).flatMap(({ container, field }) =>
+  return containersIn([workload]).flatMap(({ container, field }) =>
     PROBES.flatMap((probe) => {
       const { port, handler } = portOfProbe(container[probe]) ?? {};
-      if (typeof port !== "string" || container.ports?.some(({ name }) => name === port)) return [];
+      if (typeof port !== "string" || declaredPort(container, port)) return [];
       const text = `the ${probe} of container ${container.name} names the port ${port}, ${butItHas([container])}`;
       return [{ probe, container, text, field: `${field}.${probe}.${handler}.port` }];
     }),
@@ -65,24 +71,20 @@ export const livenessPorts: Rule = ({ workloads }) =>
  * node's network.
  */
 export const probesOfLoopback: Rule = ({ workloads }) =>
-  workloads
-    .filter((workload) => podSpecOf(workload)?.hostNetwork !== true && !getsSidecar(workload))
-    .flatMap((workload) =>
-      runningContainersOf(workload).flatMap(({ container, field }) =>
-        PROBES.flatMap((probe) => {
-          const { host = "" } = (container[probe]?.httpGet ?? container[probe]?.tcpSocket ?? {}) as {
-            readonly host?: string;
-          };
-          if (!["localhost", "127.0.0.1", "::1"].includes(host) || container.ports?.some(({ hostPort }) => hostPort))
-            return [];
-          return finding(workload, "wrong-address", "warning", {
-            field: `${field}.${probe}`,
-            key: container.name,
-            text: `never passes its ${probe}: the host ${host} is the node, not the pod`,
-            fix: "remove the host from the probe",
-          });
-        }).slice(0, 1),
-      ),
+  containersIn(workloads)
+    .filter(({ workload }) => podSpecOf(workload)?.hostNetwork !== true && !getsSidecar(workload))
+    .flatMap(({ workload, container, field }) =>
+      PROBES.flatMap((probe) => {
+        const { host = "" } = (container[probe]?.httpGet ?? container[probe]?.tcpSocket ?? {}) as { host?: string };
+        if (!["localhost", "127.0.0.1", "::1"].includes(host) || container.ports?.some(({ hostPort }) => hostPort))
+          return [];
+        return finding(workload, "wrong-address", "warning", {
+          field: `${field}.${probe}`,
+          key: container.name,
+          text: `never passes its ${probe}: the host ${host} is the node, not the pod`,
+          fix: "remove the host from the probe",
+        });
+      }).slice(0, 1),
     );
 
 function butItHas(containers: readonly Container[], verb: "has" | "declares" = "has"): string {
@@ -93,10 +95,6 @@ function butItHas(containers: readonly Container[], verb: "has" | "declares" = "
     }),
   );
   return ports.length === 0 ? "but it declares no port" : `but it ${verb} only ${ports.join(", ")}`;
-}
-
-function containersOf(workload: KubeObject): readonly Container[] {
-  return runningContainersOf(workload).map(({ container }) => container);
 }
 
 export const servicePorts: Rule = (context) =>
@@ -125,7 +123,7 @@ function strayProbesOf(workload: KubeObject, context: Pick<Context, "objects">) 
   );
   const isKnown = (port: number) =>
     ports.some((one) => (one.targetPort || one.port) === port) || hasPort(workload, port, context);
-  return runningContainersOf(workload).flatMap(({ container, field }) =>
+  return containersIn([workload]).flatMap(({ container, field }) =>
     PROBES.flatMap((probe) => {
       const { port, handler } = portOfProbe(container[probe]) ?? {};
       if (typeof port !== "number" || isKnown(port)) return [];
@@ -186,43 +184,37 @@ export const strayPods: Rule = (context) =>
           ? mayListen(workload, target, context)
           : declaredPortsOf(workload).some(({ name }) => name === target),
       );
+    const strays = selected.some(serves) ? selected.filter((one) => !getsSidecar(one) && !serves(one)) : [];
+    // DNS lists the pods behind a headless Service even if they listen on none of its ports.
     if (clusterIP === "None")
-      return selected.some(serves)
-        ? strayAddresses(
-            service,
-            selected.filter((one) => !getsSidecar(one) && !serves(one)),
-          )
-        : [];
+      return strays.map((one) => {
+        const text = `also gives its clients the addresses of ${displayNameOf(one)}, ${butItHas(runningContainersOf(one))}`;
+        return selectsOtherPods(service, OF_HEADLESS + displayNameOf(one), text);
+      });
     const isNamed = targets.every((target) => typeof target === "string");
     const tasks = besides(service, [...context.workloads, ...(context.laterHooks ?? [])]).filter(
-      (one) => runsBesideService(one) && matchesLabels(selectorOfLabels(selector), podMetadataOf(one).labels),
+      (one) => runsBesideService(one) && selectsPodsOf({ matchLabels: selector }, one),
     );
-    const others = isNamed && selected.some(serves) ? selected.filter((one) => !getsSidecar(one) && !serves(one)) : [];
-    const isRouted = context.objects
-      .filter(hasBackends)
-      .some((entry) => backendsOf(entry).some((one) => backendService(entry, one, [service])));
-    return [...others, ...tasks.filter((task) => declaredPortsOf(task).length === 0)].map((workload) =>
-      finding(service, "selects-other-pods", isNamed && !isRouted && tasks.includes(workload) ? "note" : "warning", {
-        field: "spec.selector",
-        key: displayNameOf(workload),
-        text: isNamed
-          ? `also selects the pods of ${displayNameOf(workload)}, which lack its ports: kube-proxy skips them, but kubectl port-forward and some ingress controllers fail`
-          : `also sends requests to the pods of ${displayNameOf(workload)} while they run, but they declare no port`,
-        fix: "add a label to the selector that only the serving pods have",
-      }),
+    const isRouted = context.objects.some((one) => routesTo(one, [service]));
+    return [...(isNamed ? strays : []), ...tasks.filter((task) => declaredPortsOf(task).length === 0)].map(
+      (workload) => {
+        const name = displayNameOf(workload);
+        const text = isNamed
+          ? `also selects the pods of ${name}, which lack its ports: kube-proxy skips them, but kubectl port-forward and some ingress controllers fail`
+          : `also sends requests to the pods of ${name} while they run, but they declare no port`;
+        return selectsOtherPods(
+          service,
+          name,
+          text,
+          isNamed && !isRouted && tasks.includes(workload) ? "note" : "warning",
+        );
+      },
     );
   });
 
-/** Reports the workloads behind a headless Service that listen on none of its ports. DNS lists their pods all the same. */
-function strayAddresses(service: Service, workloads: readonly KubeObject[]): readonly Finding[] {
-  return workloads.map((workload) =>
-    finding(service, "selects-other-pods", "warning", {
-      field: "spec.selector",
-      key: OF_HEADLESS + displayNameOf(workload),
-      text: `also gives its clients the addresses of ${displayNameOf(workload)}, ${butItHas(containersOf(workload))}`,
-      fix: "add a label to the selector that only the serving pods have",
-    }),
-  );
+function selectsOtherPods(service: Service, key: string, text: string, severity: Severity = "warning"): Finding {
+  const fix = "add a label to the selector that only the serving pods have";
+  return finding(service, "selects-other-pods", severity, { field: "spec.selector", key, text, fix });
 }
 
 /**
@@ -270,7 +262,7 @@ function unknownName(
   return [
     finding(service, "unknown-port", severity, {
       ...at,
-      text: `sends port ${port.port} to the port named ${port.targetPort} of ${displayNameOf(workload)}, ${butItHas(containersOf(workload))}`,
+      text: `sends port ${port.port} to the port named ${port.targetPort} of ${displayNameOf(workload)}, ${butItHas(runningContainersOf(workload))}`,
       fix: "set targetPort to a port of the pods, or remove this port",
     }),
   ];
@@ -291,16 +283,12 @@ function unknownNumber(
   // Each port of a headless Service may be meant for other pods, so `strayPods` looks at all ports together.
   if (isHeadless && others.length < selected.length) return [];
   if (others.length < selected.length)
-    return others.map((workload) =>
-      finding(service, "selects-other-pods", "warning", {
-        field: "spec.selector",
-        key: `${at.key} ${workload.metadata.name}`,
-        text: `also sends requests for port ${target} to ${displayNameOf(workload)}, ${butItHas(containersOf(workload))}`,
-        fix: "add a label to the selector that only the serving pods have",
-      }),
-    );
+    return others.map((one) => {
+      const text = `also sends requests for port ${target} to ${displayNameOf(one)}, ${butItHas(runningContainersOf(one))}`;
+      return selectsOtherPods(service, `${at.key} ${one.metadata.name}`, text);
+    });
   // Without any declared port, nothing says where the program listens.
-  const declaring = selected.find((workload) => containersOf(workload).some(({ ports = [] }) => ports.length > 0));
+  const declaring = selected.find((workload) => declaredPortsOf(workload).length > 0);
   if (declaring === undefined) return [];
   const isUsual = target === WEBHOOK_PORT && service.metadata.name.includes("webhook");
   // Many charts list a port for metrics that are turned off.
@@ -308,7 +296,7 @@ function unknownNumber(
   return [
     finding(service, "undeclared-port", isUsual || isScraped || isHeadless ? "note" : "warning", {
       ...at,
-      text: `sends requests to port ${target} of ${displayNameOf(declaring)}, ${butItHas(containersOf(declaring), "declares")}`,
+      text: `sends requests to port ${target} of ${displayNameOf(declaring)}, ${butItHas(runningContainersOf(declaring), "declares")}`,
       fix: `check whether the program listens on port ${target}, which it may do undeclared; only if it does not, correct targetPort`,
       isGuessed: true,
     }),
@@ -316,7 +304,7 @@ function unknownNumber(
 }
 
 function mayListen(workload: KubeObject, port: number, context: Context): boolean {
-  const isProbed = containersOf(workload).some((container) =>
+  const isProbed = runningContainersOf(workload).some((container) =>
     PROBES.some((probe) => portOfProbe(container[probe])?.port === port),
   );
   return isProbed || hasPort(workload, port, context);
@@ -328,9 +316,8 @@ function hasPort(workload: KubeObject, port: number, { objects }: Pick<Context, 
   const pattern = new RegExp(
     `(?:(?<![\\w.:)}-])|(?<=(?:^|[^\\w.)}-]|0\\.0\\.0\\.0|localhost|IP\\)):))${port}(?![\\w.])`,
   );
-  return containersOf(workload).some(
+  return runningContainersOf(workload).some(
     (container) =>
-      container.ports?.some(({ containerPort }) => containerPort === port) ||
-      settingsOf(workload, container, objects).some(({ text }) => pattern.test(text)),
+      declaredPort(container, port) || settingsOf(workload, container, objects).some(({ text }) => pattern.test(text)),
   );
 }

@@ -1,17 +1,15 @@
 import type { Deployment, KubeObject, Service, StringMap } from "../../../../models/machinery/kinds/index.ts";
-import { matchesLabels, selectorOfLabels } from "../../../../models/machinery/selectors.ts";
 import { APP_VERSION } from "../../../../models/machinery/well-known.ts";
 import { editDistance, nearestName } from "../../../engine/narration/nearest.ts";
 import { displayNameOf } from "../../cluster/driver/names.ts";
 import { SERVING_KINDS } from "../../cluster/driver/workloads.ts";
 import { desiredPodCount } from "../../cluster/manifests/index.ts";
-import { podMetadataOf } from "../../cluster/manifests/pod-specs.ts";
 import { isForMetrics } from "../application/guesses/service-roles.ts";
-import { settingsOf } from "../application/guesses/settings.ts";
-import { containersOf, selects } from "../application/selection.ts";
+import { allSettingsOf } from "../application/guesses/settings.ts";
+import { besides, containersOf, podLabelsOf, selects, selectsPodsOf } from "../application/selection.ts";
 import { roleRulesIn, rulesAllowing } from "../references.ts";
 import type { Finding } from "../result.ts";
-import { besides, type Context, finding, ofKind, type Rule } from "./context.ts";
+import { type Context, finding, ofKind, type Rule } from "./context.ts";
 import { intendedNamespaceOf } from "./misplaced.ts";
 
 /** Returns the long-running workloads to which a Service sends requests. */
@@ -33,25 +31,23 @@ export function silentService(service: Service, hasEndpoints: boolean, context: 
   const silent = `answers nothing: no ready pod has ${labels}`;
   const unmeasured = (why: string) =>
     finding(service, "not-measured", "note", { field: FIELD, text: `has no figures: ${why}` });
+  const warning = (details: Partial<Parameters<typeof finding>[3]> = {}) =>
+    finding(service, "no-pods-behind", "warning", { field: FIELD, text: silent, ...details });
   if (hasEndpoints) return unmeasured("it has ready pods, but the simulated requests do not reach them");
   const selected = selectedBy(service, context);
   if (selected.length > 0) {
     const idle = selected.find((workload) => desiredPodCount(workload) === 0);
-    if (idle === undefined) return finding(service, "no-pods-behind", "warning", { field: FIELD, text: silent });
+    if (idle === undefined) return warning();
     if (isScaledByKeda(idle, context)) return unmeasured(`KEDA scales ${displayNameOf(idle)} up from no pods`);
     const text = `answers nothing: ${displayNameOf(idle)} has no replicas`;
-    return finding(service, "no-pods-behind", "warning", {
-      field: FIELD,
-      text,
-      fix: "give it a replica, or remove the Service",
-    });
+    return warning({ text, fix: "give it a replica, or remove the Service" });
   }
   const neighbours = besides(service, context.workloads);
-  const task = neighbours.find((one) => matchesLabels(selectorOfLabels(selector), podMetadataOf(one).labels));
+  const task = neighbours.find((one) => selectsPodsOf({ matchLabels: selector }, one));
   if (task !== undefined) return unmeasured(`${displayNameOf(task)} has pods only for a while`);
   const services = ofKind<Service>(context, "Service");
   for (const workload of neighbours) {
-    const typo = typoIn(selector, podMetadataOf(workload).labels ?? {});
+    const typo = typoIn(selector, podLabelsOf(workload));
     if (typo === null) continue;
     // Names that differ in one letter may be meant: a workload that has a Service of its own is no evidence.
     const isServed = services.some((other) => selectedBy(other, context).includes(workload));
@@ -65,8 +61,7 @@ export function silentService(service: Service, hasEndpoints: boolean, context: 
     });
   }
   const missingNamespace = intendedNamespaceOf(displayNameOf(service), context);
-  if (missingNamespace !== undefined)
-    return finding(service, "no-pods-behind", "warning", { field: FIELD, text: silent, missingNamespace });
+  if (missingNamespace !== undefined) return warning({ missingNamespace });
   const candidates = besides(service, context.unseen);
   const unseen = candidates.find(({ metadata }) => service.metadata.name.includes(metadata.name)) ?? candidates[0];
   if (unseen !== undefined)
@@ -80,23 +75,17 @@ export function silentService(service: Service, hasEndpoints: boolean, context: 
     return unmeasured("its pods are taken to be a part of the cluster");
   if (isForOperatedPods(selector, context)) return unmeasured("an operator is taken to create its pods");
   const labelled = neighbours.find(
-    (workload) =>
-      SERVING_KINDS.includes(workload.kind) && lacksOnlyKeys(selector, podMetadataOf(workload).labels ?? {}),
+    (workload) => SERVING_KINDS.includes(workload.kind) && lacksOnlyKeys(selector, podLabelsOf(workload)),
   );
   if (labelled !== undefined && rulesAllowing(context.objects, ["patch", "update"], ["pods"]).length > 0)
     return unmeasured(`the pods of ${displayNameOf(labelled)} are taken to get their other labels as they run`);
   if (isLeftOver(service, context))
-    return finding(service, "no-pods-behind", "warning", {
-      field: FIELD,
+    return warning({
       text: `${silent}; nothing in the manifests uses it`,
       fix: "remove the Service if it is left over, or select the labels of a pod template",
       isUnused: true,
     });
-  return finding(service, "no-pods-behind", "warning", {
-    field: FIELD,
-    text: silent,
-    fix: "select the labels of a pod template, or remove the Service",
-  });
+  return warning({ fix: "select the labels of a pod template, or remove the Service" });
 }
 
 /** Returns whether a Service has no sign of a client, and no workload that it could have been meant for. */
@@ -107,9 +96,7 @@ function isLeftOver(service: Service, context: Context): boolean {
     ...objects
       .filter(({ kind }) => !["Service", "ConfigMap", "Secret"].includes(kind))
       .map((one) => JSON.stringify(one)),
-    ...workloads.flatMap((workload) =>
-      containersOf(workload).flatMap((container) => settingsOf(workload, container, objects).map(({ text }) => text)),
-    ),
+    ...workloads.flatMap((workload) => allSettingsOf(workload, objects).map(({ text }) => text)),
   ];
   const services = ofKind<Service>(context, "Service");
   const lacksService = (workload: KubeObject) =>
@@ -161,7 +148,7 @@ function isForOperatedPods(selector: StringMap, { objects, workloads }: Context)
   const groups = roleRulesIn(objects).flatMap(({ apiGroups = [] }) => apiGroups);
   const isOperators = (key: string) =>
     groups.some((group) => group.includes(".") && `.${key}`.includes(`.${group}/`)) &&
-    workloads.every((workload) => podMetadataOf(workload).labels?.[key] === undefined);
+    workloads.every((workload) => podLabelsOf(workload)[key] === undefined);
   return (
     Object.keys(selector).some(isOperators) &&
     rulesAllowing(objects, ["create"], ["pods", "deployments", "statefulsets", "daemonsets"]).length > 0

@@ -6,17 +6,14 @@ import type {
   LabelSelector,
   PodDisruptionBudget,
   Service,
-  StatefulSet,
 } from "../../../../models/machinery/kinds/index.ts";
-import { matchesLabels, selectorOf } from "../../../../models/machinery/selectors.ts";
-import { backendService, backendsOf, hasBackends } from "../../cluster/driver/ingress.ts";
 import { displayNameOf } from "../../cluster/driver/names.ts";
 import { desiredPodCount, podSpecOf } from "../../cluster/manifests/index.ts";
 import { servicesNeededBy } from "../application/guesses/dependencies.ts";
 import { autoscalerOf, looksLikeStore, podCountOf } from "../application/guesses/replication.ts";
 import { hasDisk, localDataOf, startsEmpty } from "../application/guesses/storage.ts";
 import { applicationOf, type Program, type Statement } from "../application/index.ts";
-import { podLabelsOf, selects } from "../application/selection.ts";
+import { claimTemplatesOf, containersOf, covers, declaredPort, routesTo, selects } from "../application/selection.ts";
 import { isStandIn } from "../input/rollouts.ts";
 import type { Shortfall } from "./needs.ts";
 
@@ -76,21 +73,15 @@ export function servedWorkloads(
     statements,
   });
   const { programs, endpointDelays } = application;
+  const budgets = objects.filter((one): one is PodDisruptionBudget => one.kind === "PodDisruptionBudget");
   const allServices = objects.filter((one): one is Service => one.kind === "Service");
   return [...programs.values()].map((program) => {
     const { object, quorum } = program;
-    const labels = podLabelsOf(object);
-    const isNear = ({ metadata }: KubeObject) => metadata.namespace === object.metadata.namespace;
-    const near = objects.filter(isNear);
+
     const services = allServices.filter((service) => selects(service, object));
-    const budget = near
-      .filter((one): one is PodDisruptionBudget => one.kind === "PodDisruptionBudget")
-      .find(({ spec }) => matchesLabels(selectorOf(spec.selector), labels));
+    const budget = budgets.find((one) => covers(one, object));
     const autoscaler = autoscalerOf(object, objects);
-    const ingresses = objects.filter(
-      (one) =>
-        hasBackends(one) && backendsOf(one).some((backend) => backendService(one, backend, services) !== undefined),
-    );
+    const ingresses = objects.filter((one) => routesTo(one, services));
     const subjects = [
       ...services.map(({ metadata }) => `${metadata.namespace}/${metadata.name}`),
       ...[object, budget ?? [], ingresses].flat().map((one) => displayNameOf(one)),
@@ -137,22 +128,20 @@ function whySingle({ object, single, quorum }: Program): string {
   if (quorum !== null) return "its pods vote, so its program would have to know of more members";
   if (single !== null) return single.value;
   if (object.kind !== "StatefulSet") return "";
-  return ((object as StatefulSet).spec.volumeClaimTemplates ?? []).length > 0
+  return claimTemplatesOf(object).length > 0
     ? "each pod of it has a volume of its own, so its program would have to copy the data"
     : "the pods of a StatefulSet know one another, so its program would have to know of more";
 }
 
 /** The containers to which the services send requests, and the port of each. */
 export function servingContainers({ object, services }: ServedWorkload): readonly (readonly [Container, number])[] {
-  const containers = podSpecOf(object)?.containers ?? [];
+  const containers = containersOf(object);
   const found = new Map<Container, number>();
   for (const { spec } of services)
     for (const { port, targetPort = port } of spec.ports ?? []) {
-      const isMeant = ({ name, containerPort }: { readonly name?: string; readonly containerPort: number }) =>
-        targetPort === (typeof targetPort === "number" ? containerPort : name);
-      const container = containers.find(({ ports = [] }) => ports.some(isMeant)) ?? containers[0];
-      const number = typeof targetPort === "number" ? targetPort : container?.ports?.find(isMeant)?.containerPort;
-      if (container !== undefined && number !== undefined && !found.has(container)) found.set(container, number);
+      const container = containers.find((one) => declaredPort(one, targetPort)) ?? containers[0]!;
+      const number = typeof targetPort === "number" ? targetPort : declaredPort(container, targetPort);
+      if (number !== undefined) found.getOrInsert(container, number);
     }
   return [...found];
 }

@@ -9,12 +9,12 @@ import type {
   StringMap,
 } from "../../../../models/machinery/kinds/index.ts";
 import { fitsNode } from "../../../../models/machinery/node-affinity.ts";
-import { matchesLabels, selectorOf } from "../../../../models/machinery/selectors.ts";
 import * as keys from "../../../../models/machinery/well-known.ts";
 import { objectNameOf } from "../../cluster/driver/names.ts";
 import { clusterSpecFor } from "../../cluster/driver/sizing.ts";
 import { desiredPodCount, podSpecOf, topologyNeeded } from "../../cluster/manifests/index.ts";
-import { podMetadataOf, podSpecFieldOf } from "../../cluster/manifests/pod-specs.ts";
+import { podSpecFieldOf } from "../../cluster/manifests/pod-specs.ts";
+import { selectsPodsOf } from "../application/selection.ts";
 import type { Finding } from "../result.ts";
 import type { Placement } from "./types.ts";
 
@@ -105,12 +105,8 @@ export function assumedNodes(
     for (const key of topologies) domains.add(key);
     for (const name of resources) devices.add(name);
     const all = [...new Set([...topologies, ...resources])].filter((name) => name !== LOCAL_STORAGE);
-    if (all.length > 0)
-      note(
-        object,
-        podSpecFieldOf(object),
-        `needs nodes with ${all.join(", ")}: all are taken to have that ${OVERRIDE}`,
-      );
+    const text = `needs nodes with ${all.join(", ")}: all are taken to have that ${OVERRIDE}`;
+    if (all.length > 0) note(object, podSpecFieldOf(object), text);
   }
   if (notes.length + devices.size === 0 && needed === count) return { nodes: [], notes };
   const allocatable = { ...capacity, ...Object.fromEntries([...devices].map((name) => [name, PLENTY])) };
@@ -138,21 +134,19 @@ function nodesToKeepApart(objects: readonly KubeObject[]): number {
     const terms = spec.affinity?.podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? [];
     const selectors = terms
       .filter(({ topologyKey }) => topologyKey === keys.HOSTNAME_LABEL)
-      .map((term) => selectorOf(term.labelSelector));
+      .map((term) => term.labelSelector);
     const ports = spec.containers
       .flatMap(({ ports = [] }) => ports)
       .flatMap((port) => (spec.hostNetwork ? port.containerPort : port.hostPort) || []);
     const scaled = autoscalers.filter((one) => one.spec.scaleTargetRef.name === object.metadata.name);
     const pods = Math.max(desiredPodCount(object), ...scaled.map((one) => one.spec.minReplicas ?? 1));
-    return selectors.length + ports.length === 0
-      ? []
-      : [{ labels: podMetadataOf(object).labels, selectors, ports, pods }];
+    return selectors.length + ports.length === 0 ? [] : { object, selectors, ports, pods };
   });
   const groups = workloads.map(({ selectors, ports }) =>
     workloads
       .filter(
         (other) =>
-          selectors.some((one) => matchesLabels(one, other.labels)) || ports.some((port) => other.ports.includes(port)),
+          selectors.some((one) => selectsPodsOf(one, other.object)) || ports.some((port) => other.ports.includes(port)),
       )
       .reduce((sum, { pods }) => sum + pods, 0),
   );

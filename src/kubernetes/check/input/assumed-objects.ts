@@ -10,13 +10,12 @@ import type {
   StatefulSet,
   StorageClass,
 } from "../../../../models/machinery/kinds/index.ts";
-import { matchesLabels, selectorOf } from "../../../../models/machinery/selectors.ts";
 import { classOfClaim, hasClass } from "../../../../models/machinery/storage-class.ts";
 import { NO_PROVISIONER } from "../../../../models/machinery/well-known.ts";
 import { allowsManyNodes } from "../../cluster/driver/disks.ts";
 import { displayName, displayNameOf, type ObjectName } from "../../cluster/driver/names.ts";
-import { desiredPodCount, podSpecOf } from "../../cluster/manifests/index.ts";
-import { podMetadataOf, podSpecFieldOf, withPodSpec } from "../../cluster/manifests/pod-specs.ts";
+import { desiredPodCount, podSpecFieldOf, podSpecOf, withPodSpec } from "../../cluster/manifests/pod-specs.ts";
+import { claimTemplatesOf, selectsPodsOf, volumesOf } from "../application/selection.ts";
 import { finding } from "../findings/context.ts";
 import type { Finding } from "../result.ts";
 
@@ -38,9 +37,10 @@ export function assumedObjects(objects: readonly KubeObject[], refused: readonly
   const autoscalers = objects.filter(({ kind }) => kind === "HorizontalPodAutoscaler") as HorizontalPodAutoscaler[];
   const scaled = new Set(autoscalers.flatMap(({ spec }) => (spec.maxReplicas > 1 ? spec.scaleTargetRef.name : [])));
   const mounts = objects.flatMap((object) =>
-    (podSpecOf(object)?.volumes ?? []).flatMap(({ name, persistentVolumeClaim: claim }) =>
-      claim === undefined || hasClaimTemplate(object, name) ? [] : [{ object, name: claim.claimName }],
-    ),
+    volumesOf(object)
+      // A claim template of a StatefulSet replaces the pod volume with the same name.
+      .filter(({ name }) => !claimTemplatesOf(object).some(({ metadata }) => metadata?.name === name))
+      .flatMap(({ persistentVolumeClaim: claim }) => (claim === undefined ? [] : { object, name: claim.claimName })),
   );
   const claims = [...Map.groupBy(mounts, ({ object, name }) => `${object.metadata.namespace}/${name}`).values()].map(
     (users) => {
@@ -71,15 +71,6 @@ export function assumedObjects(objects: readonly KubeObject[], refused: readonly
       return { apiVersion: "scheduling.k8s.io/v1", kind: "PriorityClass", metadata: { name }, value };
     });
   return ([...priorities, ...claims] as readonly KubeObject[]).filter((object) => !known.has(displayNameOf(object)));
-}
-
-/**
- * Returns whether a StatefulSet has a volume claim template of this name. Such a template replaces the pod volume with
- * the same name.
- */
-function hasClaimTemplate(object: KubeObject, name: string): boolean {
-  const claims = ((object as StatefulSet).spec.volumeClaimTemplates ?? []) as readonly Partial<KubeObject>[];
-  return claims.some(({ metadata }) => metadata?.name === name);
 }
 
 type Note = (field: string, text: string) => void;
@@ -190,9 +181,7 @@ function withoutForeignAffinity(spec: PodSpec, objects: readonly KubeObject[], n
   const { podAffinity } = spec.affinity ?? {};
   const terms = podAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? [];
   const isMet = ({ labelSelector }: PodAffinityTerm) =>
-    objects.some(
-      (other) => podSpecOf(other) !== null && matchesLabels(selectorOf(labelSelector), podMetadataOf(other).labels),
-    );
+    objects.some((other) => podSpecOf(other) !== null && selectsPodsOf(labelSelector, other));
   if (terms.every(isMet)) return spec;
   note(
     "affinity.podAffinity",

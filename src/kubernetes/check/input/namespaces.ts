@@ -2,16 +2,15 @@
 import type {
   HorizontalPodAutoscaler,
   KubeObject,
-  LabelSelector,
   PodDisruptionBudget,
   Service,
 } from "../../../../models/machinery/kinds/index.ts";
 import { withMeta } from "../../../../models/machinery/meta.ts";
-import { matchesLabels, selectorOf } from "../../../../models/machinery/selectors.ts";
 import { SERVING_KINDS } from "../../cluster/driver/workloads.ts";
-import { podMetadataOf, podSpecOf } from "../../cluster/manifests/pod-specs.ts";
-import { selects } from "../application/selection.ts";
+import { podSpecOf } from "../../cluster/manifests/pod-specs.ts";
+import { selects, selectsPodsOf } from "../application/selection.ts";
 import { finding, isBuiltIn, type Misplaced } from "../findings/context.ts";
+import type { NetworkPolicy } from "../findings/network-policies.ts";
 import type { Finding } from "../result.ts";
 
 export function misplacedIn(
@@ -31,13 +30,11 @@ export function misplacedIn(
 
 /** Whether an object would apply to a workload if both were in one namespace. */
 function wouldSelect(object: KubeObject, workload: KubeObject): boolean {
-  const matches = (selector: LabelSelector | undefined) =>
-    matchesLabels(selectorOf(selector), podMetadataOf(workload).labels);
   switch (object.kind) {
     case "NetworkPolicy":
-      return matches((object as { readonly spec?: { readonly podSelector?: LabelSelector } }).spec?.podSelector ?? {});
+      return selectsPodsOf((object as NetworkPolicy).spec?.podSelector ?? {}, workload);
     case "PodDisruptionBudget":
-      return matches((object as PodDisruptionBudget).spec?.selector);
+      return selectsPodsOf((object as PodDisruptionBudget).spec?.selector, workload);
     case "Service":
       return (
         SERVING_KINDS.includes(workload.kind) &&

@@ -1,12 +1,11 @@
-import type { KubeObject, StatefulSet } from "../../../../models/machinery/kinds/index.ts";
+import type { KubeObject } from "../../../../models/machinery/kinds/index.ts";
 import { displayNameOf } from "../../cluster/driver/names.ts";
 import { hooksOf, isRecreatedByUpgrades } from "../../cluster/manifests/hooks.ts";
 import { type ManifestFile, type Manifests, readInstallation } from "../../cluster/manifests/index.ts";
 import { imageNameOf, knownProgramOf } from "../application/guesses/known-programs.ts";
-import { volumesOf } from "../application/guesses/replication.ts";
 import { contentsOf } from "../application/guesses/settings.ts";
-import { containersOf } from "../application/selection.ts";
-import { besides, finding } from "../findings/context.ts";
+import { besides, containersOf, hasClaims } from "../application/selection.ts";
+import { finding } from "../findings/context.ts";
 import { referencesIn } from "../references.ts";
 import type { Finding } from "../result.ts";
 
@@ -48,9 +47,6 @@ export function randomSecrets(
 const REREADS_PASSWORD = /redis|valkey|keydb|dragonfly|minio|clickhouse|nats|kafka|zookeeper|prometheus/;
 
 function storesPassword(workload: KubeObject): boolean {
-  return (
-    containersOf(workload).some((one) => knownProgramOf(one).keepsData && !REREADS_PASSWORD.test(imageNameOf(one))) &&
-    (((workload as StatefulSet).spec.volumeClaimTemplates ?? []).length > 0 ||
-      volumesOf(workload).some(({ persistentVolumeClaim }) => persistentVolumeClaim))
-  );
+  const stores = containersOf(workload).filter((one) => knownProgramOf(one).keepsData);
+  return stores.some((one) => !REREADS_PASSWORD.test(imageNameOf(one))) && hasClaims(workload);
 }

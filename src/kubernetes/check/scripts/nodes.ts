@@ -2,11 +2,11 @@
 import type { Pod, PodDisruptionBudget } from "../../../../models/machinery/kinds/index.ts";
 import { controllerOf, isDeleting } from "../../../../models/machinery/meta.ts";
 import { isPodTerminal } from "../../../../models/machinery/pods.ts";
-import { matchesLabels, selectorOf } from "../../../../models/machinery/selectors.ts";
 import { OUT_OF_SERVICE_TAINT } from "../../../../models/machinery/well-known.ts";
-import { displayName, displayNameOf, objectNameOf } from "../../cluster/driver/names.ts";
+import { displayNameOf } from "../../cluster/driver/names.ts";
 import { isNodeReady } from "../../cluster/driver/nodes.ts";
 import { podsByWorkload } from "../../cluster/driver/workloads.ts";
+import { covers } from "../application/selection.ts";
 import type { BlockedOperation } from "../result.ts";
 import type { Trial } from "../trial.ts";
 import { after, attempt, type IncidentScript, type IncidentTarget, SECOND_MS } from "./steps.ts";
@@ -100,25 +100,16 @@ function podsOn(trial: Trial, node: string): readonly Pod[] {
   return trial.pods.filter((pod) => pod.spec.nodeName === node && controllerOf(pod)?.kind !== "DaemonSet");
 }
 
-function budgetsOf(trial: Trial, { metadata }: Pod): readonly PodDisruptionBudget[] {
-  return trial
-    .objects<PodDisruptionBudget>("poddisruptionbudgets")
-    .filter(
-      (one) =>
-        one.metadata.namespace === metadata.namespace && matchesLabels(selectorOf(one.spec.selector), metadata.labels),
-    );
-}
-
 /**
  * Returns the causes that keep the drain of a node from finishing.
  *
  * @param failure the error with which kubectl exited, if any
  */
 function whyDrainStops(trial: Trial, node: string, failure?: string): readonly Cause[] {
-  const pods = podsOn(trial, node);
-  const causes = pods.map((pod): Cause => {
+  const budgets = trial.objects<PodDisruptionBudget>("poddisruptionbudgets");
+  const causes = podsOn(trial, node).map((pod): Cause => {
     const { name, finalizers = [] } = pod.metadata;
-    const [budget, other] = isDeleting(pod) ? [] : budgetsOf(trial, pod);
+    const [budget, other] = isDeleting(pod) ? [] : budgets.filter((one) => covers(one, pod));
     if (other !== undefined) {
       const reason = `${displayNameOf(budget!)} also selects pod ${name}, and the API evicts no pod with two budgets`;
       return { by: displayNameOf(other), reason };
@@ -146,5 +137,5 @@ function whyDrainStops(trial: Trial, node: string, failure?: string): readonly C
  */
 function workloadOf(trial: Trial, pod: Pod): string {
   const owners = [...podsByWorkload(trial, [pod]).keys()];
-  return owners.at(-1) ?? displayName(objectNameOf(pod));
+  return owners.at(-1) ?? displayNameOf(pod);
 }

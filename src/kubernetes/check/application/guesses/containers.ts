@@ -1,7 +1,7 @@
 /** Finds the containers of a pod that answer its requests. */
 import type { Container, KubeObject } from "../../../../../models/machinery/kinds/index.ts";
 import { podSpecOf } from "../../../cluster/manifests/index.ts";
-import { containersOf } from "../selection.ts";
+import { containersOf, declaredPort } from "../selection.ts";
 import type { Duration, Fact, Provider } from "../types.ts";
 import { allowedStartSeconds } from "./timing.ts";
 
@@ -17,9 +17,7 @@ export function targetPortsOf(providers: readonly Provider[]): readonly Port[] {
 
 export function declaringContainerOf(workload: KubeObject, port: Port): Container | undefined {
   const { containers = [], initContainers = [] } = podSpecOf(workload) ?? {};
-  return [...containers, ...initContainers].find(({ ports = [] }) =>
-    ports.some(({ name, containerPort }) => port === name || port === containerPort),
-  );
+  return [...containers, ...initContainers].find((one) => declaredPort(one, port));
 }
 
 /**

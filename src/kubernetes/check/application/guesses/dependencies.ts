@@ -2,10 +2,11 @@
 import type { Container, KubeObject, Service } from "../../../../../models/machinery/kinds/index.ts";
 import { displayNameOf } from "../../../cluster/driver/names.ts";
 import { podSpecOf } from "../../../cluster/manifests/index.ts";
-import { containersOf, serviceKey, servingIndexOf } from "../selection.ts";
+import { containersOf, declaredPort, mountsOf, serviceKey } from "../selection.ts";
 import type { Application, Dependency, Fact, Program, Provider } from "../types.ts";
 import { BROKER_PORTS, imageNameOf, isMonitoring, isScraper, knownProgramOf, STORE_PORTS } from "./known-programs.ts";
 import { type Configured, lineOf, possibleSettingsOf, type Setting } from "./settings.ts";
+import { awaitedHosts } from "./waits.ts";
 
 /**
  * Matches the names of optional dependencies, such as metrics, tracing and mail. A program keeps answering when these
@@ -79,8 +80,7 @@ export function inferNeeds(
   workload: KubeObject,
   containers: readonly Configured[],
   providers: ReadonlyMap<string, Provider>,
-  awaitedHosts: readonly Fact<string>[] = [],
-  objects: readonly KubeObject[] = [],
+  objects: readonly KubeObject[],
 ): Pick<Program, "needs" | "mentions"> {
   const { namespace = "default" } = workload.metadata;
   const found = mentionsIn(workload, containers, providers)
@@ -96,7 +96,7 @@ export function inferNeeds(
       isStrong: isStrong(provider, setting, container),
       isLikely: isStrong(provider, asOwn(setting), container),
     }));
-  const waits = awaitedHosts.flatMap((wait) => {
+  const waits = awaitedHosts(workload, objects).flatMap((wait) => {
     const provider = resolve(wait.value, namespace, providers);
     if (provider === undefined || provider.workloads.includes(workload) || provider.isOptional?.value) return [];
     return [{ provider, setting: wait, isStrong: isStore(provider) && !isBroker(provider) }];
@@ -182,8 +182,8 @@ const PROXY_DIRECTIVE = /\b((proxy|fastcgi|uwsgi|grpc)_pass|reverse_proxy|ProxyP
  */
 function forwardsBy(container: Container, setting: Setting): boolean {
   if (isProxy(container)) return true;
-  const { command = [], args = [], volumeMounts = [] } = container;
-  const folders = (volumeMounts as readonly { readonly mountPath?: string }[]).map(({ mountPath }) => mountPath);
+  const { command = [], args = [] } = container;
+  const folders = mountsOf(container).map(({ mountPath }) => mountPath);
   const words = [imageNameOf(container), ...command, ...args, ...folders].join(" ").split(/\W/);
   return setting.kind === "file" && PROXY_DIRECTIVE.test(lineOf(setting)) && words.some((word) => PROXIES.test(word));
 }
@@ -200,10 +200,11 @@ function seemsOptional(provider: Provider, { kind, name }: Setting): boolean {
 
 /** Whether a Service leads to a monitoring program, of which the client is neither a part nor a proxy. */
 function isOnlyMonitoring({ service, workloads }: Provider, client: Container): boolean {
-  const servers = workloads.map((workload) => containersOf(workload)[servingIndexOf(workload, service)]!);
+  const { port = 0, targetPort = port } = service.spec.ports?.[0] ?? {};
+  const servers = workloads.map(containersOf).map((all) => all.find((one) => declaredPort(one, targetPort)) ?? all[0]!);
   const isOwn = servers.some((server) => imageNameOf(server) === imageNameOf(client));
-  const isOfStore = (service.spec.ports ?? []).some(({ port }) => STORE_PORTS.includes(port));
-  return servers.every(isMonitoring) && !isOfStore && !isOwn && !isProxy(client);
+
+  return servers.every(isMonitoring) && !hasPortAmong(service, STORE_PORTS) && !isOwn && !isProxy(client);
 }
 
 /** Matches the name of a setting for a database, or for the server to which a program passes its requests on. */
@@ -244,20 +245,20 @@ function isTurnedOff(setting: Setting, settings: readonly Setting[]): boolean {
   });
 }
 
+function hasPortAmong({ spec }: Service, ports: readonly number[]): boolean {
+  return (spec.ports ?? []).some(({ port }) => ports.includes(port));
+}
+
 function isBroker({ service, workloads }: Provider): boolean {
-  return (
-    (service.spec.ports ?? []).some(({ port }) => BROKER_PORTS.includes(port)) ||
-    workloads.flatMap(containersOf).some((one) => knownProgramOf(one).isBroker)
-  );
+  const containers = workloads.flatMap(containersOf);
+  return hasPortAmong(service, BROKER_PORTS) || containers.some((one) => knownProgramOf(one).isBroker);
 }
 
 function isStore({ service, workloads }: Provider): boolean {
-  return (
-    (service.spec.ports ?? []).some(({ port }) => STORE_PORTS.includes(port)) ||
-    workloads
-      .flatMap(containersOf)
-      .some((one) => knownProgramOf(one).keepsData && !["prometheus", "all-in-one"].includes(imageNameOf(one)))
-  );
+  const stores = workloads
+    .flatMap(containersOf)
+    .filter((one) => !["prometheus", "all-in-one"].includes(imageNameOf(one)));
+  return hasPortAmong(service, STORE_PORTS) || stores.some((one) => knownProgramOf(one).keepsData);
 }
 
 /**
@@ -349,10 +350,7 @@ function resolve(host: string, namespace: string, providers: ReadonlyMap<string,
  * the workload's pods use it.
  */
 function needOfDns(workload: KubeObject, providers: ReadonlyMap<string, Provider>): readonly Fact<Dependency>[] {
-  const { dnsPolicy = "ClusterFirst", hostNetwork = false } = podSpecOf(workload) as {
-    readonly dnsPolicy?: string;
-    readonly hostNetwork?: boolean;
-  };
+  const { dnsPolicy = "ClusterFirst", hostNetwork = false } = podSpecOf(workload)!;
   if (dnsPolicy !== "ClusterFirstWithHostNet" && (dnsPolicy !== "ClusterFirst" || hostNetwork)) return [];
   const dns = [...providers.values()].find(
     ({ service: { metadata, spec } }) =>

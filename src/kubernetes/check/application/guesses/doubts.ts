@@ -9,12 +9,12 @@ import { ORDINARY } from "../../../cluster/driver/images.ts";
 import { displayNameOf } from "../../../cluster/driver/names.ts";
 import { desiredPodCount, podSpecOf } from "../../../cluster/manifests/index.ts";
 import { scopeOf } from "../scope.ts";
-import { containersOf, isUnprobed } from "../selection.ts";
+import { claimNamesOf, containersOf, isUnprobed } from "../selection.ts";
 import { SECONDS_MAX } from "../statements.ts";
 import type { Application, Dependency, Fact, FactKey, Program, Provider, StatedValues } from "../types.ts";
 import { declaringContainerOf } from "./containers.ts";
 import { CLOUD_SECONDS } from "./endpoint-delay.ts";
-import { surgesInRollouts, volumesOf } from "./replication.ts";
+import { surgesInRollouts } from "./replication.ts";
 import { allowedStartSeconds } from "./timing.ts";
 
 /** A guess with its two readings, each of which `seatrial.expect` can state. */
@@ -163,7 +163,7 @@ function delaysSuccessor(workload: KubeObject): boolean {
   const { podAntiAffinity } = podSpecOf(workload)?.affinity ?? {};
   return (
     !surgesInRollouts(workload, desiredPodCount(workload)) ||
-    volumesOf(workload).some(({ persistentVolumeClaim }) => persistentVolumeClaim) ||
+    claimNamesOf(workload).length > 0 ||
     (podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? []).length > 0 ||
     containersOf(workload).some(({ ports = [] }) => ports.some(({ hostPort }) => hostPort))
   );

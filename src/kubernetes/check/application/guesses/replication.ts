@@ -5,13 +5,14 @@ import type {
   KubeObject,
   PersistentVolumeClaim,
 } from "../../../../../models/machinery/kinds/index.ts";
+import { sumBy } from "../../../../engine/simulator/collections.ts";
 import { allowsManyNodes } from "../../../cluster/driver/disks.ts";
 import { displayNameOf } from "../../../cluster/driver/names.ts";
-import { desiredPodCount, podSpecOf } from "../../../cluster/manifests/index.ts";
-import { containersOf } from "../selection.ts";
+import { desiredPodCount } from "../../../cluster/manifests/index.ts";
+import { claimNamesOf, containersOf, mountsOf, volumesOf } from "../selection.ts";
 import type { Fact, Quorum } from "../types.ts";
 import { imageNameOf, isMonitoring, knownProgramOf } from "./known-programs.ts";
-import { type Configured, findSetting } from "./settings.ts";
+import { type Configured, findSetting, type Setting, withoutFiles } from "./settings.ts";
 
 /** Matches settings that are typical of programs built on Raft, and so suggest a quorum. */
 const VOTES = /^-*(\w+_)?(initial[-_]cluster|bootstrap[-_]expect|raft[-_.](peers|join|port|addr\w*|bind\w*))=/i;
@@ -25,7 +26,7 @@ export function inferQuorum(
   if (workload.kind !== "StatefulSet" && workload.kind !== "Deployment") return null;
   const evidence = containers.map(whyItVotes).find((one) => one !== null);
   const voters = [workload, ...objects.filter((other) => isArbiterOf(workload, other))];
-  const members = voters.reduce((sum, one) => sum + podCountOf(one, objects), 0);
+  const members = sumBy(voters, (one) => podCountOf(one, objects));
   const value = quorumOf(voters.map(displayNameOf), members);
   return evidence === undefined || podCountOf(workload, objects) < 2 ? null : { value, ...evidence };
 }
@@ -48,10 +49,7 @@ function whyItVotes({ container, field, settings }: Configured): Omit<Fact<never
   if (votes === true) return { evidence: image, field: `${field}.image` };
   if (/redis|valkey/.test(image) && container.ports?.some(({ containerPort }) => containerPort === SENTINEL_PORT))
     return { evidence: `port ${SENTINEL_PORT} of Sentinel`, field: `${field}.ports` };
-  const setting = findSetting(
-    votes === undefined ? settings.filter(({ kind }) => kind !== "file") : settings,
-    votes ?? VOTES,
-  );
+  const setting = votes === undefined ? findSetting(withoutFiles(settings), VOTES) : findSetting(settings, votes);
   if (setting === undefined) return null;
   return { evidence: votes === undefined ? setting.evidence : `${image}, ${setting.evidence}`, field: setting.field };
 }
@@ -62,12 +60,6 @@ function isArbiterOf(workload: KubeObject, other: KubeObject): boolean {
   return (
     other.kind === workload.kind && other.metadata.namespace === namespace && other.metadata.name === `${name}-arbiter`
   );
-}
-
-interface Volume {
-  readonly name: string;
-  readonly hostPath?: { readonly path?: string; readonly type?: string };
-  readonly persistentVolumeClaim?: { readonly claimName?: string };
 }
 
 /** Matches the system folders of a node, which node agents mount. They hold none of the program's own data. */
@@ -95,51 +87,39 @@ export function inferSingle(
   objects: readonly KubeObject[],
 ): Fact<string> | null {
   if (workload.kind === "DaemonSet" || workload.kind === "Pod") return null;
-  const volumes = "spec.template.spec.volumes";
+  const because = (value: string, { evidence, field }: Pick<Setting, "evidence" | "field">) => ({
+    value,
+    evidence,
+    field,
+  });
+  const inVolumes = (evidence: string) => ({ evidence, field: "spec.template.spec.volumes" });
   const claim = singleNodeClaimOf(workload, objects);
   if (claim !== null)
-    return {
-      value: `pods on two nodes cannot share its volume ${claim} (ReadWriteOnce)`,
-      evidence: `claim ${claim}`,
-      field: volumes,
-    };
+    return because(`pods on two nodes cannot share its volume ${claim} (ReadWriteOnce)`, inVolumes(`claim ${claim}`));
   // If the manifests already ask for several pods, assume that their authors made the pods work together.
   if (desiredPodCount(workload) > 1) return null;
   const own = "each pod would have data of its own";
+  const isStore = (name: string) => `it looks like a store (${name}), and ${own}`;
   const folder = writtenFolderOf(workload);
-  if (folder !== null)
-    return { value: `it writes to ${folder} on its node, so ${own}`, evidence: "hostPath", field: volumes };
+  if (folder !== null) return because(`it writes to ${folder} on its node, so ${own}`, inVolumes("hostPath"));
   for (const { container, field, settings } of containers) {
     const name = imageNameOf(container);
     if (knownProgramOf(container).keepsData)
-      return {
-        value: `it looks like a store (${name}), and ${own}`,
-        evidence: `image ${name}`,
-        field: `${field}.image`,
-      };
-    const setting = findSetting(settings, EMBEDDED_DATABASE);
-    if (setting !== undefined)
-      return {
-        value: "it has an embedded database, which several pods cannot share",
-        evidence: setting.evidence,
-        field: setting.field,
-      };
+      return because(isStore(name), { evidence: `image ${name}`, field: `${field}.image` });
+    const database = findSetting(settings, EMBEDDED_DATABASE);
+    if (database !== undefined)
+      return because("it has an embedded database, which several pods cannot share", database);
     const election = findSetting(settings, NO_ELECTION);
     if (election !== undefined)
-      return {
-        value: "leader election is off, so each pod would act as the only leader",
-        evidence: election.evidence,
-        field: election.field,
-      };
+      return because("leader election is off, so each pod would act as the only leader", election);
   }
   const { name } = workload.metadata;
-  if (STORE_NAME.test(name))
-    return { value: `it looks like a store (${name}), and ${own}`, evidence: "its name", field: "metadata.name" };
+  if (STORE_NAME.test(name)) return because(isStore(name), { evidence: "its name", field: "metadata.name" });
   if (isRecreated(workload))
-    return { value: STRATEGY_SAYS_SINGLE, evidence: "strategy Recreate", field: "spec.strategy.type" };
+    return because(STRATEGY_SAYS_SINGLE, { evidence: "strategy Recreate", field: "spec.strategy.type" });
   const isScaled = (autoscalerOf(workload, objects)?.spec.maxReplicas ?? 1) > 1;
   if (workload.kind !== "Deployment" || surgesInRollouts(workload, 1) || isScaled) return null;
-  return { value: STRATEGY_SAYS_SINGLE, evidence: "maxSurge: 0", field: "spec.strategy.rollingUpdate.maxSurge" };
+  return because(STRATEGY_SAYS_SINGLE, { evidence: "maxSurge: 0", field: "spec.strategy.rollingUpdate.maxSurge" });
 }
 
 /** Whether the image or the name of a workload suggests a database or a message broker. */
@@ -169,11 +149,11 @@ export function inferScalable(
   const autoscaler = autoscalerOf(workload, objects);
   if (autoscaler !== null && autoscaler.spec.maxReplicas > 1)
     return { value: true, evidence: `autoscaler ${autoscaler.metadata.name}` };
-  const settings = containers.flatMap((one) => one.settings.filter(({ kind }) => kind !== "file"));
+  const settings = containers.flatMap((one) => withoutFiles(one.settings));
   const election = findSetting(settings, ELECTS_LEADER);
   if (election !== undefined) return { value: true, evidence: election.evidence, field: election.field };
   const images = containers.map(({ container }) => imageNameOf(container));
-  const hasClaim = volumesOf(workload).some(({ persistentVolumeClaim }) => persistentVolumeClaim);
+  const hasClaim = claimNamesOf(workload).length > 0;
   const isStateless = images.length > 0 && images.every((name) => STATELESS.test(name)) && !hasClaim;
   return isStateless ? { value: true, evidence: `image ${images[0]}` } : null;
 }
@@ -189,21 +169,9 @@ export function autoscalerOf(
   return found ?? null;
 }
 
-export function volumesOf(workload: KubeObject): readonly Volume[] {
-  return (podSpecOf(workload)?.volumes ?? []) as readonly Volume[];
-}
-
-function mountsOf(workload: KubeObject) {
-  return containersOf(workload).flatMap(({ volumeMounts = [] }) => volumeMounts) as readonly {
-    readonly name?: string;
-    readonly mountPath?: string;
-    readonly readOnly?: boolean;
-  }[];
-}
-
 /** Returns a folder of its node to which a workload writes its own data, or null. */
 export function writtenFolderOf(workload: KubeObject): string | null {
-  const mounts = mountsOf(workload);
+  const mounts = containersOf(workload).flatMap(mountsOf);
   const found = volumesOf(workload).find(
     ({ name, hostPath }) =>
       hostPath?.path !== undefined &&
@@ -222,7 +190,7 @@ export function singleNodeClaimsOf(
   workload: KubeObject,
   objects: readonly KubeObject[],
 ): readonly PersistentVolumeClaim[] {
-  const names = volumesOf(workload).map(({ persistentVolumeClaim }) => persistentVolumeClaim?.claimName);
+  const names = claimNamesOf(workload);
   return objects.filter(
     (one): one is PersistentVolumeClaim =>
       one.kind === "PersistentVolumeClaim" &&

@@ -1,6 +1,6 @@
 /** Guesses from the names of a Service and its ports whether it has clients. */
 import type { KubeObject, Service } from "../../../../../models/machinery/kinds/index.ts";
-import { containersOf, declaredPortsOf } from "../selection.ts";
+import { containersOf, declaredPort, declaredPortsOf, runningContainersOf } from "../selection.ts";
 import type { Provider } from "../types.ts";
 import { imageNameOf } from "./known-programs.ts";
 
@@ -54,9 +54,7 @@ export function bringsWorkTo(workload: KubeObject, provider: Provider): boolean 
   if (provider.isForMetrics) return EXPORTERS.test(imageNameOf(containersOf(workload)[0]!));
   const targets = (service.spec.ports ?? []).map(({ port, targetPort }) => targetPort || port);
   const listens = (one: KubeObject) =>
-    declaredPortsOf(one).some(
-      ({ name = "", containerPort }) => targets.includes(name) || targets.includes(containerPort),
-    );
+    runningContainersOf(one).some((container) => targets.some((port) => declaredPort(container, port)));
   return workloads.length === 1 || listens(workload) || (targets.length > 0 && !workloads.some(listens));
 }
 

@@ -2,7 +2,7 @@ import { invalidBase64Offset } from "../../../../../models/machinery/base64.ts";
 import type { Container, KubeObject } from "../../../../../models/machinery/kinds/index.ts";
 import { SERVING_KINDS } from "../../../cluster/driver/workloads.ts";
 import { podSpecOf } from "../../../cluster/manifests/index.ts";
-import { containersOf, fieldOfContainer } from "../selection.ts";
+import { containersOf, fieldOfContainer, mountsOf } from "../selection.ts";
 import { imageRepositoryOf, knownProgramOf } from "./known-programs.ts";
 
 /** A piece of a container's configuration: an environment variable, an argument or a mounted file. */
@@ -40,7 +40,7 @@ interface Source {
 }
 
 interface Volume {
-  readonly name?: string;
+  readonly name: string;
   readonly configMap?: Named;
   readonly secret?: Named & { readonly secretName?: string };
   readonly projected?: { readonly sources?: readonly Volume[] };
@@ -78,19 +78,25 @@ export function settingsOf(
       (fieldRef?.fieldPath === "metadata.namespace" ? namespace : undefined);
     set(name, value === undefined ? referenced : expanded(value), `${at}.env[${i}]`);
   }
-  const files = mountedSources(workload, container).flatMap(([kind, name, i]) =>
+  const files = mountedSources(workload, container).flatMap(({ kind, name, field }) =>
     [...contents(kind, name)]
       // Many programs mount one ConfigMap of single values, of which each reads a few.
       .filter(([, text]) => text.length <= FILE_LENGTH_MAX && (kind === "Secret" || /\s/.test(text.trim())))
-      .map(([key, text]): Setting => {
-        const evidence = `${key} of ${kind} ${name}`;
-        return { kind: "file", name: key, text, evidence, field: `${at}.volumeMounts[${i}]` };
-      }),
+      .map(([key, text]): Setting => ({ kind: "file", name: key, text, evidence: `${key} of ${kind} ${name}`, field })),
   );
   const words = (["command", "args"] as const).flatMap((part) =>
     argumentsIn((container[part] ?? []).map(expanded), `${at}.${part}`),
   );
   return [...variables.values(), ...words, ...files];
+}
+
+/** The settings of all containers of a workload, except its init containers. */
+export function allSettingsOf(workload: KubeObject, objects: readonly KubeObject[]): readonly Setting[] {
+  return containersOf(workload).flatMap((container) => settingsOf(workload, container, objects));
+}
+
+export function withoutFiles(settings: readonly Setting[]): readonly Setting[] {
+  return settings.filter(({ kind }) => kind !== "file");
 }
 
 function contentsIn(objects: readonly KubeObject[], namespace: string) {
@@ -110,16 +116,8 @@ export function possibleSettingsOf(
   objects: readonly KubeObject[],
 ): readonly Setting[] {
   const { name: own, namespace = "default" } = workload.metadata;
-  const at = fieldOfContainer(workload, container);
-  const sources = [
-    ...mountedSources(workload, container).map(([kind, name, i]) => ({
-      kind,
-      name,
-      field: `${at}.volumeMounts[${i}]`,
-    })),
-    ...["ConfigMap", "Secret"].map((kind) => ({ kind, name: own, field: "metadata.name" })),
-  ];
-  return sources.flatMap(({ kind, name, field }) =>
+  const named = ["ConfigMap", "Secret"].map((kind) => ({ kind, name: own, field: "metadata.name" }));
+  return [...mountedSources(workload, container), ...named].flatMap(({ kind, name, field }) =>
     [...contentsIn(objects, namespace)(kind, name)].flatMap(([key, text]): Setting[] => {
       const isFile = /\s|^[{[<]|^[\w.-]+=/.test(text.trim());
       if (text.length > FILE_LENGTH_MAX || !(isFile || name === own)) return [];
@@ -168,11 +166,12 @@ function argumentsIn(words: readonly string[], field: string): readonly Setting[
   });
 }
 
-/** The kind and name of each ConfigMap and Secret in the container's volumes, with the index of the mount. */
-function mountedSources(workload: KubeObject, container: Container): readonly (readonly [string, string, number])[] {
+/** The kind and name of each ConfigMap and Secret in the container's volumes, with the field of the mount. */
+function mountedSources(workload: KubeObject, container: Container) {
   const { volumes = [], initContainers = [] } = podSpecOf(workload) ?? {};
-  const namesIn = ({ volumeMounts = [] }: Container) => (volumeMounts as readonly Named[]).map(({ name }) => name);
+  const namesIn = (one: Container) => mountsOf(one).map(({ name }) => name);
   return namesIn(container).flatMap((mounted, i) => {
+    const field = `${fieldOfContainer(workload, container)}.volumeMounts[${i}]`;
     // An init container that shares a volume often fills it from templates.
     const names = [mounted, ...initContainers.map(namesIn).flatMap((all) => (all.includes(mounted) ? all : []))];
     return (volumes as readonly Volume[])
@@ -180,7 +179,7 @@ function mountedSources(workload: KubeObject, container: Container): readonly (r
       .flatMap((volume) => [volume, ...(volume.projected?.sources ?? [])])
       .flatMap(({ configMap, secret }) => {
         const name = configMap?.name ?? secret?.secretName ?? secret?.name;
-        return name === undefined ? [] : [[configMap === undefined ? "Secret" : "ConfigMap", name, i] as const];
+        return name === undefined ? [] : { kind: configMap === undefined ? "Secret" : "ConfigMap", name, field };
       });
   });
 }

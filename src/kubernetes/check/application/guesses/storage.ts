@@ -3,14 +3,14 @@ import type {
   KubeObject,
   PersistentVolume,
   PersistentVolumeClaim,
-  StatefulSet,
   StorageClass,
 } from "../../../../../models/machinery/kinds/index.ts";
 import { classOfClaim, classOfVolume, hasClass } from "../../../../../models/machinery/storage-class.ts";
 import { NO_PROVISIONER } from "../../../../../models/machinery/well-known.ts";
 import { allowsManyNodes } from "../../../cluster/driver/disks.ts";
 import { isDefaultClass } from "../../../cluster/manifests/infrastructure.ts";
-import { volumesOf, writtenFolderOf } from "./replication.ts";
+import { besides, claimNamesOf, claimTemplatesOf, hasClaims, volumesOf } from "../selection.ts";
+import { writtenFolderOf } from "./replication.ts";
 
 /** Data that stays on the node on which it was written. */
 export interface LocalData {
@@ -40,23 +40,17 @@ const EPHEMERAL: readonly string[] = ["emptyDir", "ephemeral", "configMap", "sec
 /** Whether everything that a pod of the workload writes is deleted with that pod. */
 export function startsEmpty(workload: KubeObject): boolean {
   const isEphemeral = (volume: object) => Object.keys(volume).every((key) => key === "name" || EPHEMERAL.includes(key));
-  return claimsOf(workload, []).length === 0 && volumesOf(workload).every(isEphemeral);
+  return !hasClaims(workload) && volumesOf(workload).every(isEphemeral);
 }
 
 /** Returns the claims and claim templates of a workload. A claim that is not among the manifests has an empty spec. */
 function claimsOf(workload: KubeObject, objects: readonly KubeObject[]): readonly PersistentVolumeClaim[] {
-  const { namespace } = workload.metadata;
-  const mounted = volumesOf(workload)
-    .flatMap(({ persistentVolumeClaim }) => persistentVolumeClaim?.claimName ?? [])
-    .map(
-      (name) =>
-        objects.find(
-          ({ kind, metadata }) =>
-            kind === "PersistentVolumeClaim" && metadata.namespace === namespace && metadata.name === name,
-        ) ?? { metadata: { name } },
-    );
-  const templates = ((workload as StatefulSet).spec.volumeClaimTemplates ?? []) as readonly object[];
-  return [...mounted, ...templates].map((claim) => ({ metadata: {}, spec: {}, ...claim }) as PersistentVolumeClaim);
+  const given = besides(workload, objects).filter(({ kind }) => kind === "PersistentVolumeClaim");
+  const mounted = claimNamesOf(workload).map(
+    (name) => given.find(({ metadata }) => metadata.name === name) ?? { metadata: { name } },
+  );
+  const claims: readonly object[] = [...mounted, ...claimTemplatesOf(workload)];
+  return claims.map((claim) => ({ metadata: {}, spec: {}, ...claim }) as PersistentVolumeClaim);
 }
 
 function localDataIn(claim: PersistentVolumeClaim, objects: readonly KubeObject[]): LocalData | null {
