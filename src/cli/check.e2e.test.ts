@@ -2,7 +2,7 @@ import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { afterAll, describe, expect, test } from "vitest";
 import { inProcess, Reports } from "../../test/cli.ts";
 import { checkManifests } from "../kubernetes/check/command/check.ts";
-import type { CheckResult } from "../kubernetes/check/index.ts";
+import type { CheckResult } from "../kubernetes/check/result.ts";
 
 const reports = new Reports();
 afterAll(() => reports.remove());

@@ -12,7 +12,7 @@ import { hasPods } from "./findings/operators.ts";
 import { assumedNodes } from "./input/assumed-nodes.ts";
 import { adaptedObjects, assumedObjects } from "./input/assumed-objects.ts";
 import { hashOfTemplate } from "./input/dumps.ts";
-import type { CheckManifests, LeftOut } from "./input/types.ts";
+import { type CheckManifests, type LeftOut, objectsIn } from "./input/types.ts";
 import type { Finding, LoadedObject } from "./result.ts";
 import { reachSteadyState, type SteadyState } from "./steady-state.ts";
 
@@ -29,7 +29,7 @@ export function installManifests(
   application?: Application,
 ): SteadyState {
   const { flaws: errors, leftOut = [], isDump = false, isFromHelm = false, notes = [], misplaced = [] } = manifests;
-  const given = manifests.objects.map(({ object }) => object);
+  const given = objectsIn(manifests);
   const ignored = given.flatMap(whyIgnored);
   const idle = new Set(ignored.map(({ object }) => object));
   const simulated = given.filter((object) => !idle.has(object));

@@ -1,11 +1,9 @@
 import type { PodDisruptionBudget } from "../../../models/machinery/kinds/index.ts";
-import { displayName } from "../cluster/driver/names.ts";
 import { findingsAbout } from "./application/findings.ts";
 import { guessesIn } from "./application/guesses/listing.ts";
-import { applicationOf, type DescribedManifests } from "./application/index.ts";
 import { type ModelledState, subjectsToMeasure } from "./experiment.ts";
 import { type Incident, whyNoTarget } from "./incidents.ts";
-import type { CheckManifests } from "./input/types.ts";
+import { type CheckManifests, objectsIn } from "./input/types.ts";
 import { placementFindings } from "./placement.ts";
 import type { Finding, Guess, IncidentResult, SkippedIncident } from "./result.ts";
 import { webhookFindings } from "./webhooks.ts";
@@ -29,28 +27,26 @@ interface Assessment {
  */
 export function assess(
   steady: ModelledState,
-  manifests: CheckManifests & DescribedManifests,
+  manifests: CheckManifests,
   incidents: readonly Incident[],
   results: readonly IncidentResult[],
   isAskedFor: (incident: string) => boolean,
 ): Assessment {
-  const { application = applicationOf(manifests) } = steady;
-  const objects = manifests.objects.map(({ object }) => object);
-  const watched = { ...subjectsToMeasure(steady, manifests), application };
-  const names = watched.workloads.map(({ name }) => name);
+  const { application } = steady;
+  const watched = subjectsToMeasure(steady, manifests);
   const budgets = steady.trial.objects<PodDisruptionBudget>("poddisruptionbudgets");
   return {
     guesses: guessesIn(application, results),
     findings: [
-      ...names.flatMap((name) => findingsAbout(application.programs.get(displayName(name))!, budgets)),
-      ...webhookFindings(steady, objects, application),
+      ...watched.workloads.flatMap(({ program }) => findingsAbout(program, budgets)),
+      ...webhookFindings(steady, objectsIn(manifests), application),
       ...placementFindings(steady, watched, incidents, results, manifests.misplaced),
     ],
     skipped: incidents
       .filter(({ name }) => !results.some(({ incident }) => incident === name))
       .map((incident) => ({
         incident: incident.name,
-        reason: whyNoTarget(incident, steady.trial, names),
+        reason: whyNoTarget(incident, steady.trial, watched.workloads),
         isAskedFor: isAskedFor(incident.name),
       })),
   };

@@ -4,41 +4,32 @@ import type { KubeObject, Service } from "../../../models/machinery/kinds/index.
 import { ACTION_PORT, backendKey, backendsOf, hasBackends, isExternal } from "../cluster/driver/ingress.ts";
 import { displayName, displayNameOf } from "../cluster/driver/names.ts";
 import { backendName } from "../cluster/driver/reachability.ts";
-import type { Manifests } from "../cluster/manifests/index.ts";
+import { podSpecOf } from "../cluster/manifests/pod-specs.ts";
 import { declaringContainerOf } from "./application/guesses/containers.ts";
-import type { Application, Statement } from "./application/index.ts";
+import type { Application } from "./application/index.ts";
 import { type Scope, scopeOf } from "./application/scope.ts";
 import { serviceKey } from "./application/selection.ts";
 import { isHarmless } from "./application/statements.ts";
 import { dismissing, stating } from "./claims.ts";
 import { blockedIn, type Expectation, includesTarget, isDrain, isOfNodes, keyOfFigure } from "./expectations.ts";
-import { type ModelledState, subjectsToMeasure } from "./experiment.ts";
-import { hasWorkloads } from "./index.ts";
+import { subjectsToMeasure } from "./experiment.ts";
+import type { AssessedCheck } from "./index.ts";
+import { objectsIn } from "./input/types.ts";
 import type { MeasuredSubjects } from "./meter.ts";
 import { limitsFor } from "./problems.ts";
 import { hasGap, isKnownTo } from "./report/findings.ts";
 import type { Condition } from "./report/gate.ts";
-import type { Baseline, CheckResult, IncidentResult } from "./result.ts";
+import type { IncidentResult } from "./result.ts";
 import { portsWithPods } from "./service-ports.ts";
+import { runningIn } from "./steady-state.ts";
 import { unmeasuredFindings } from "./unmeasured-findings.ts";
 import { peaksOf } from "./worst.ts";
 
-interface Check {
-  readonly steady: ModelledState;
+interface Context extends AssessedCheck {
+  readonly application: Application;
   /** The application without the possible dependencies that the report asks the user to rule out. */
   readonly confirmed: Application;
-  readonly manifests: Manifests;
   readonly objects: readonly KubeObject[];
-  readonly facts: Pick<CheckResult, "loaded" | "findings" | "incidents">;
-  readonly expectations: readonly Expectation[];
-  readonly statements: readonly Statement[];
-  /** The measured services and workloads that have a limit. */
-  readonly limited: readonly string[];
-  readonly baseline: Baseline | null;
-}
-
-interface Context extends Check {
-  readonly application: Application;
   readonly watched: MeasuredSubjects;
   readonly unmeasured: ReturnType<typeof unmeasuredFindings>;
 }
@@ -54,19 +45,22 @@ interface Subject {
   readonly scope: Scope;
 }
 
-export function measurementConditions(check: Check): readonly Condition[] {
-  const { steady, objects, facts, confirmed } = check;
-  const context = {
-    ...check,
-    application: steady.application!,
-    watched: subjectsToMeasure(steady, check.manifests),
-    unmeasured: unmeasuredFindings({ objects, facts, application: confirmed }),
-  };
+export function measurementConditions(check: AssessedCheck, confirmed: Application): readonly Condition[] {
+  const { calm, manifests } = check;
+  const objects = objectsIn(manifests);
+  const watched = subjectsToMeasure(calm, manifests);
+  const unmeasured = unmeasuredFindings({
+    objects,
+    facts: { ...calm, findings: check.findings },
+    application: confirmed,
+  });
+  const context = { ...check, application: calm.application, confirmed, objects, watched, unmeasured };
+  const running = runningIn(calm.loaded);
   const subjects = objects.flatMap((object) => subjectFor(object, context));
   return [
     {
       id: "workload/running",
-      isMet: hasWorkloads(steady, objects),
+      isMet: objects.some((object) => podSpecOf(object) !== null && running.has(displayNameOf(object))),
       reason: "Nothing that could be simulated has pods, so there is no verdict.",
     },
     ...generalLimits(context),
@@ -80,19 +74,19 @@ export function measurementConditions(check: Check): readonly Condition[] {
   ];
 }
 
-function subjectFor(object: KubeObject, { application, expectations, facts }: Context): readonly Subject[] {
+function subjectFor(object: KubeObject, { application, expectations, results }: Context): readonly Subject[] {
   const name = displayNameOf(object);
   const isService = object.kind === "Service" && !isExternal(object as Service);
   if (!isService && !hasBackends(object) && !application.programs.has(name)) return [];
   const limitsIn = ({ incident }: IncidentResult) =>
     limitsFor(expectations, isService ? serviceKey(object) : name, incident);
-  const runs = facts.incidents.filter((run) => limitsIn(run).length > 0);
+  const runs = results.filter((run) => limitsIn(run).length > 0);
   if (runs.length === 0) return [];
   return [{ object, name, runs, limits: runs.flatMap(limitsIn), scope: scopeOf([object], application, "measured") }];
 }
 
 /** A limit for all Services needs a subject. */
-function generalLimits({ expectations, facts: { incidents }, limited, baseline }: Context): readonly Condition[] {
+function generalLimits({ expectations, results: incidents, limited, baseline }: Context): readonly Condition[] {
   const hasSubject =
     incidents.length === 0 || limited.length > 0 || incidents.some(({ services }) => services.length > 0);
   // In a comparison with a baseline that has measured the workers, a limit for outages is the downtime that they may reach.
@@ -169,14 +163,14 @@ function figures({ object, name }: Subject, context: Context): readonly Conditio
 }
 
 function backends({ object, name }: Subject, context: Context): readonly Condition[] {
-  const { application, watched, baseline, facts } = context;
+  const { application, watched, baseline, findings } = context;
   return backendsOf(object)
     .filter(({ port }) => port !== ACTION_PORT)
     .map((backend) => {
-      const isAnswering = watched.ports!.get(object)?.includes(backendName(backend)) === true;
+      const isAnswering = watched.ports.get(object)?.includes(backendName(backend)) === true;
       const { service } = application.hosts.get(backendKey(object, backend)) ?? {};
       const reason = `${name} has a limit, but its backend ${backend.service}:${backend.port} answers nothing even without a fault.`;
-      const missing = facts.findings.find(
+      const missing = findings.find(
         (one) =>
           one.id === "no-backend" && displayName(one) === name && one.key === `${backend.service}:${backend.port}`,
       );
@@ -204,9 +198,8 @@ function needs(subjects: readonly Subject[], context: Context): readonly Conditi
         isExternal(one as Service) &&
         !/\.svc(\.|$)/.test((one as Service).spec.externalName ?? ""),
     );
-  return watched.workloads.flatMap(({ object }) => {
+  return watched.workloads.flatMap(({ object, program: { needs, mentions } }) => {
     const name = displayNameOf(object);
-    const { needs, mentions } = application.programs.get(name)!;
     return [...needs, ...mentions].flatMap(({ value, evidence, isStated }): readonly Condition[] => {
       const isMet = value.some((key) => isMeasured(key, context) || isOutside(key));
       const need = `Service ${value[0]} (${evidence}), which no simulated pod answers even without a fault`;
@@ -219,9 +212,9 @@ function needs(subjects: readonly Subject[], context: Context): readonly Conditi
 }
 
 /** The ports that clients use must have pods. The rule `unknown-port` reports the named ports that no workload declares. */
-function ports({ name, scope }: Subject, { steady }: Context): readonly Condition[] {
+function ports({ name, scope }: Subject, { calm }: Context): readonly Condition[] {
   return [...scope.providers].flatMap(({ service, workloads, clientPorts }) => {
-    const withPods = portsWithPods(service, steady.trial);
+    const withPods = portsWithPods(service, calm.trial);
     return clientPorts.flatMap(({ name: portName = "", port, targetPort }): readonly Condition[] => {
       const owner = workloads.find((one) => declaringContainerOf(one, targetPort || port));
       // A Service without any pod has a condition of its own.
@@ -236,13 +229,14 @@ function ports({ name, scope }: Subject, { steady }: Context): readonly Conditio
 
 /** No finding may say that the subject does worse in an incident with a limit than its figures show. */
 function findings({ name, object, runs, scope }: Subject, context: Context): readonly Condition[] {
-  const { application, statements, baseline, unmeasured } = context;
+  const { application, manifests, baseline, unmeasured } = context;
   const isOnlyPossible = (one: string) => application.programs.has(one) && !scope.programs.has(one);
   const limited = runs.map(({ incident }) => incident);
   return unmeasured(object, limited).map((finding) => ({
     id: "limit/certain",
     isMet:
-      isHarmless(statements, displayName(finding), finding.id) || (baseline !== null && isKnownTo(baseline, finding)),
+      isHarmless(manifests.statements ?? [], displayName(finding), finding.id) ||
+      (baseline !== null && isKnownTo(baseline, finding)),
     reason: `${name} has a limit, but the figures ignore this ${finding.severity}: ${displayName(finding)} ${finding.text}.`,
     dismissed: `${displayName(finding)} ${finding.text}`,
     ...dismissing(finding, !isOnlyPossible(displayName(finding))),

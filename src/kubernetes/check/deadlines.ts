@@ -35,7 +35,8 @@ export class ProgressDeadlines {
       const { after = 0, readyAfter = 0 } = this.#missed.get(displayName(name)) ?? {};
       const { progressDeadlineSeconds: deadline } = deployment.spec;
       const text = `is reported as failed after ${after} s, and is ready after ${readyAfter} s: kubectl rollout status gives up too early (spec.progressDeadlineSeconds: ${deadline})`;
-      return readyAfter === 0 ? [] : [{ ...name, id: SHORT_DEADLINE, text, fix: "raise spec.progressDeadlineSeconds" }];
+      const fix = "raise spec.progressDeadlineSeconds";
+      return readyAfter === 0 ? [] : { ...name, id: SHORT_DEADLINE, text, fix, severity: "warning" };
     });
   }
 }

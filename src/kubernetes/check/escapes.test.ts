@@ -44,7 +44,7 @@ const facts: CheckResult = {
   ...EMPTY_RESULT,
   verdict: "violated",
   loaded: [{ ...named, state: "refused", reason: text }],
-  findings: ["taken-to-exist", "other"].map((id) => ({ ...named, id, text })),
+  findings: ["taken-to-exist", "other"].map((id) => ({ ...named, id, severity: "warning", text })),
   incidents: [incident],
   problems,
   fix,

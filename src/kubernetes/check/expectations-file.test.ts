@@ -3,7 +3,7 @@ import { afterAll, describe, expect, test } from "vitest";
 import { inProcess, Reports } from "../../../test/cli.ts";
 import { longTest } from "../../../test/long-cases.ts";
 import { loadStatements } from "./expectations-file.ts";
-import type { CheckResult } from "./index.ts";
+import type { CheckResult } from "./result.ts";
 
 const reports = new Reports();
 afterAll(() => reports.remove());

@@ -11,6 +11,8 @@ export const FIGURE_KEYS: Readonly<Record<string, LimitedFigure>> = {
   recovered: "recoveredAfterSeconds",
 };
 
+export const FIGURES: readonly LimitedFigure[] = Object.values(FIGURE_KEYS);
+
 export function keyOfFigure(figure: LimitedFigure): string {
   return Object.keys(FIGURE_KEYS).find((key) => FIGURE_KEYS[key] === figure)!;
 }

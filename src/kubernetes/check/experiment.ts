@@ -17,6 +17,7 @@ import { type Manifests, podSpecOf } from "../cluster/manifests/index.ts";
 import type { Application } from "./application/index.ts";
 import { causeOf } from "./deciding-fields.ts";
 import type { Incident, IncidentTarget } from "./incidents.ts";
+import { objectsIn } from "./input/types.ts";
 import { type MeasuredSubjects, OutageMeter } from "./meter.ts";
 import { WorkloadObserver } from "./observations.ts";
 import { HEARTBEAT_MS, SILENT_NODES, withBestPhase } from "./phases.ts";
@@ -25,7 +26,7 @@ import type { BlockedOperation, IncidentResult, ServiceFigures } from "./result.
 import { CUT_OFF_MS } from "./scripts/nodes.ts";
 import { creationFailureOf } from "./scripts/workloads.ts";
 import { isAnswering, measuredPortsOf } from "./service-ports.ts";
-import type { SteadyState } from "./steady-state.ts";
+import { runningIn, type SteadyState } from "./steady-state.ts";
 import { Timeline } from "./timeline.ts";
 import { runningTimerSeconds, startTimerSeconds, TIMER_SECONDS_MAX } from "./timers.ts";
 import type { Trial } from "./trial.ts";
@@ -51,7 +52,7 @@ const BEFORE_SECONDS = 10;
 
 /** A steady state, and the model of the programs that run in it. */
 export interface ModelledState extends SteadyState {
-  readonly application?: Application;
+  readonly application: Application;
 }
 
 /**
@@ -62,9 +63,9 @@ export function subjectsToMeasure(
   { trial, loaded, application }: ModelledState,
   manifests: Pick<Manifests, "objects">,
 ): MeasuredSubjects {
-  const objects = manifests.objects.map(({ object }) => object);
+  const objects = objectsIn(manifests);
   const reach = new Reachability(trial);
-  const isRunning = new Set(loaded.filter(({ state }) => state === "running").map(displayName));
+  const running = runningIn(loaded);
   const services = [...servicesWithPods(trial), ...objects.filter(hasBackends)].filter((one) =>
     isAnswering(one, reach),
   );
@@ -72,14 +73,15 @@ export function subjectsToMeasure(
     services,
     ports: new Map(services.map((one) => [one, measuredPortsOf(one, reach, application)])),
     workloads: objects
-      .filter((object) => SERVING_KINDS.includes(object.kind) && isRunning.has(displayNameOf(object)))
+      .filter((object) => SERVING_KINDS.includes(object.kind) && running.has(displayNameOf(object)))
       .map((object) => {
         const name = objectNameOf(object);
         // Use the number of ready pods in the steady state as the desired number, regardless of what sets that number.
-        return { object, name, wanted: podsOf(trial, name).filter(isPodReady).length };
+        const wanted = podsOf(trial, name).filter(isPodReady).length;
+        return { object, name, wanted, program: application.programs.get(displayName(name))! };
       })
       .filter(({ wanted }) => wanted > 0),
-    ...(application === undefined ? {} : { application }),
+    application,
   };
 }
 
@@ -108,7 +110,7 @@ export function runExperiment(
   const allAnswered = watched.services.map(() => 1);
   recorder?.take(-BEFORE_SECONDS, statusesOf(trial, watched.services, allAnswered));
   const blocked: BlockedOperation[] = [];
-  meter.sample(trial, trial.pods);
+  meter.sample(trial);
   const course = incident.course(trial, target, blocked);
   const limitMs = LIMIT_MS + LIMIT_A_NODE_MS * target.nodes.length + 1000 * replacementSeconds(watched);
   const observer = new WorkloadObserver(watched, meter);
@@ -129,11 +131,11 @@ export function runExperiment(
   while (trial.nowMs - start < limitMs && !isQuiet()) {
     while (waiting.done !== true && waiting.value()) waiting = course.next();
     const { nowMs, changes } = trial;
-    if (changes === seen && !meter.isDue(nowMs)) meter.goOn(nowMs);
+    if (changes === seen && nowMs < meter.dueAtMs) meter.goOn(nowMs);
     else {
       const { pods, nodes } = trial;
       const { outvoted } = meter;
-      meter.sample(trial, pods);
+      meter.sample(trial);
       // The pods of a CronJob come and go for ever.
       const lasting = pods.filter((pod) => controllerOf(pod)?.kind !== "Job");
       timeline.observe(nowMs, lasting, nodes, attachedDisks(trial));
@@ -182,12 +184,8 @@ export function runExperiment(
     ...(hasMissed(steady, trial, incident, target) && { hasMissed: true }),
     ...(recorder === null ? {} : { film: recorder.film((trial.nowMs - start) / 1000) }),
   };
-  if (!SILENT_NODES.includes(incident.name)) return result;
-  return withBestPhase(
-    result,
-    early ?? [],
-    incident.name === "node-cut-off" ? CUT_OFF_MS / 1000 : Number.POSITIVE_INFINITY,
-  );
+  const endSeconds = incident.name === "node-cut-off" ? CUT_OFF_MS / 1000 : Number.POSITIVE_INFINITY;
+  return SILENT_NODES.includes(incident.name) ? withBestPhase(result, early ?? [], endSeconds) : result;
 }
 
 /** A workload whose node rejects its pods without end. A run cannot go on, because such pods pile up. */
@@ -230,12 +228,12 @@ function statusesOf(trial: Trial, services: readonly EntryPoint[], shares: reado
  * for any workload. That includes timers that the manifests set, such as `minReadySeconds`, and those of controllers,
  * such as the forced detach of a volume.
  */
-function runningTimersSeconds(trial: Trial, meter: OutageMeter, { workloads, application }: MeasuredSubjects): number {
+function runningTimersSeconds(trial: Trial, meter: OutageMeter, { workloads }: MeasuredSubjects): number {
   const { lost } = trial;
   const disks = attachedDisks(trial);
-  const seconds = workloads.flatMap(({ object, name, wanted }) => {
+  const seconds = workloads.flatMap(({ object, name, wanted, program }) => {
     const pods = meter.podsOf(name);
-    const start = application?.programs.get(displayName(name))?.start?.value.seconds ?? 0;
+    const start = program.start?.value.seconds ?? 0;
     const { minReadySeconds = 0 } = (object as Deployment).spec;
     return [
       ...pods.map((pod) => minReadySeconds + runningTimerSeconds(pod, lost, start)),
@@ -247,9 +245,9 @@ function runningTimersSeconds(trial: Trial, meter: OutageMeter, { workloads, app
 }
 
 /** How long it may take to replace all pods of a workload, one after the other. */
-function replacementSeconds({ workloads, application }: MeasuredSubjects): number {
-  const seconds = workloads.map(({ object, name, wanted }) => {
-    const start = application?.programs.get(displayName(name))?.start?.value.seconds ?? 0;
+function replacementSeconds({ workloads }: MeasuredSubjects): number {
+  const seconds = workloads.map(({ object, wanted, program }) => {
+    const start = program.start?.value.seconds ?? 0;
     const { terminationGracePeriodSeconds: grace = 30 } = podSpecOf(object)!;
     const { minReadySeconds = 0 } = (object as Deployment).spec;
     return wanted * Math.min(TIMER_SECONDS_MAX, start + startTimerSeconds(object) + minReadySeconds + grace);

@@ -5,29 +5,50 @@ import { attachedDisks } from "../cluster/driver/disks.ts";
 import { displayName, displayNameOf } from "../cluster/driver/names.ts";
 import { PODS_MAX, totalDesiredPods } from "../cluster/driver/sizing.ts";
 import { podsByWorkload, podsOf } from "../cluster/driver/workloads.ts";
-import { type Manifests, podSpecOf } from "../cluster/manifests/index.ts";
-import { type Application, applicationOf, type DescribedManifests, withPodCounts } from "./application/index.ts";
+import type { Manifests } from "../cluster/manifests/index.ts";
+import { type Application, applicationOf, withPodCounts } from "./application/index.ts";
 import { setupOf } from "./application/simulation.ts";
 import { installManifests } from "./apply-manifests.ts";
 import { avoidingDiskNodes } from "./disk-moves.ts";
+import type { Expectation } from "./expectations.ts";
 import { type ModelledState, runExperiment, subjectsToMeasure } from "./experiment.ts";
 import { type Incident, type IncidentTarget, podChoicesOf, targetsOf } from "./incidents.ts";
-import type { CheckManifests } from "./input/types.ts";
+import { type CheckManifests, objectsIn } from "./input/types.ts";
 import type { MeasuredSubjects } from "./meter.ts";
 import { PHASES_MS, SILENT_NODES, untilHeartbeatMs, worstOfPhases } from "./phases.ts";
-import type { IncidentResult, LoadedObject } from "./result.ts";
+import type { Baseline, Finding, IncidentResult, LoadedObject } from "./result.ts";
 import { reachSteadyState, type SteadyState } from "./steady-state.ts";
 import type { Trial } from "./trial.ts";
 import { failClosedWebhooksIn, registerWebhooks } from "./webhooks.ts";
 
-export type { Expectation, LimitedFigure } from "./expectations.ts";
 export { INCIDENTS } from "./incidents.ts";
-export type * from "./result.ts";
+export type { IncidentResult } from "./result.ts";
+
+/** The input of a check, its fault-free cluster, and the results of its incidents. */
+export interface Check {
+  readonly manifests: CheckManifests;
+  /** The nodes from `--nodes` or among the manifests. If empty, the cluster has the nodes that the manifests need. */
+  readonly nodes: readonly Node[];
+  readonly calm: ModelledState;
+  readonly incidents: readonly Incident[];
+  readonly results: readonly IncidentResult[];
+  readonly expectations: readonly Expectation[];
+  /** Is called before each further run. */
+  readonly tell: (what: string, target: string) => void;
+}
+
+/** A check with all that its verdict depends on. */
+export interface AssessedCheck extends Check {
+  readonly findings: readonly Finding[];
+  readonly baseline: Baseline | null;
+  /** The measured services and workloads that have a limit. */
+  readonly limited: readonly string[];
+}
 
 /** Applies manifests to a fault-free cluster, and reports the resulting state of each object. */
-export function applyManifests(manifests: CheckManifests & DescribedManifests, nodes: readonly Node[]): ModelledState {
-  const application = applicationOf(manifests);
-  const webhooks = failClosedWebhooksIn(manifests.objects.map(({ object }) => object));
+export function applyManifests(manifests: CheckManifests, nodes: readonly Node[]): ModelledState {
+  const application = applicationOf(objectsIn(manifests), manifests.statements);
+  const webhooks = failClosedWebhooksIn(objectsIn(manifests));
   const steady = installManifests(manifests, nodes, setupOf(application, webhooks.length > 0), application);
   const registered = new Set(registerWebhooks(steady.trial, webhooks).map(displayNameOf));
   const loaded = steady.loaded.map(
@@ -79,9 +100,9 @@ export function planExperiments(
   recordsHistory = false,
 ): readonly Experiment[] {
   const watched = subjectsToMeasure(steady, manifests);
-  const workloads = watched.workloads.map(({ name }) => name);
+
   return incidents.flatMap((incident) =>
-    targetsOf(incident, steady.trial, workloads).map((target) => ({
+    targetsOf(incident, steady.trial, watched.workloads).map((target) => ({
       incident: incident.name,
       target: target.name,
       tryOut: () => runWorstCase(steady.trial, incident, target, watched, { isFilmed: recordsHistory }),
@@ -143,10 +164,4 @@ export function steadyStateProblems(objects: readonly KubeObject[]): readonly st
     ...idle.map((object) => `${displayName(object)} is ${object.state}: ${object.reason}`),
     ...broken.map((finding) => `${displayName(finding)} ${finding.text}`),
   ];
-}
-
-/** Returns whether any workload is running. Without one, there is nothing to give a verdict on. */
-export function hasWorkloads({ loaded }: Pick<SteadyState, "loaded">, objects: readonly KubeObject[]): boolean {
-  const running = new Set(loaded.filter(({ state }) => state === "running").map(displayName));
-  return objects.some((object) => podSpecOf(object) !== null && running.has(displayNameOf(object)));
 }

@@ -6,7 +6,7 @@ import { displayName, type ObjectName, objectNameOf } from "../cluster/driver/na
 import { type EntryPoint, Reachability, type RoutedCluster } from "../cluster/driver/reachability.ts";
 import { podsByWorkload } from "../cluster/driver/workloads.ts";
 import { bringsWorkTo } from "./application/guesses/service-roles.ts";
-import { type Application, withoutNeeds } from "./application/index.ts";
+import { type Application, type Program, withoutNeeds } from "./application/index.ts";
 import { RequestPaths } from "./application/request-paths.ts";
 import { serviceKey } from "./application/selection.ts";
 import { runsOnce } from "./application/simulation.ts";
@@ -14,18 +14,21 @@ import type { FailureFigures, ServiceFigures, WorkloadFigures } from "./result.t
 import type { Trial } from "./trial.ts";
 import { failuresOf } from "./worst.ts";
 
+export interface MeasuredWorkload {
+  readonly object: KubeObject;
+  readonly name: ObjectName;
+  readonly wanted: number;
+  readonly program: Program;
+}
+
 /** The services that answered, and the workloads that had all their pods, before an incident. */
 export interface MeasuredSubjects {
   /** The Services and Ingresses that are measured. */
   readonly services: readonly EntryPoint[];
-  /** The ports or backends on which each entry point is measured. The default is the first port, or all backends. */
-  readonly ports?: ReadonlyMap<EntryPoint, readonly string[]>;
-  readonly workloads: readonly { readonly object: KubeObject; readonly name: ObjectName; readonly wanted: number }[];
-  /**
-   * The model of the programs. If omitted, programs have no dependencies, and ingress controllers see endpoint changes
-   * at once.
-   */
-  readonly application?: Application;
+  /** The ports or backends on which each entry point is measured. */
+  readonly ports: ReadonlyMap<EntryPoint, readonly string[]>;
+  readonly workloads: readonly MeasuredWorkload[];
+  readonly application: Application;
 }
 
 /**
@@ -222,7 +225,7 @@ export class OutageMeter {
   readonly #startMs: number;
   readonly #balancers: Balancers;
   /** The workloads that had lost their quorum at the last sample. */
-  #outvoted: readonly KubeObject[] = [];
+  outvoted: readonly KubeObject[] = [];
   #byWorkload: ReadonlyMap<string, readonly Pod[]> = new Map();
   #listensAtMs = Number.POSITIVE_INFINITY;
   #reach: Reachability | null = null;
@@ -232,21 +235,22 @@ export class OutageMeter {
     this.#watched = watched;
     this.#startMs = startMs;
     const { application } = watched;
-    this.#balancers = new Balancers((ingress) => 1000 * (application?.endpointDelays.get(ingress)?.value ?? 0));
+    this.#balancers = new Balancers((ingress) => 1000 * (application.endpointDelays.get(ingress)?.value ?? 0));
     this.#requests = new RequestMeter(watched, false);
-    const needs = [...(application?.programs.values() ?? [])].flatMap((program) => program.needs);
+    const needs = [...application.programs.values()].flatMap((program) => program.needs);
     this.#guessedRequests = needs.some(({ isWeak }) => isWeak) ? new RequestMeter(watched, true) : this.#requests;
     this.#likelyRequests = needs.some(({ isLikely }) => isLikely)
       ? new RequestMeter(watched, "likely")
       : this.#requests;
     this.#ownRequests = needs.some(({ isWeak }) => !isWeak)
-      ? new RequestMeter({ ...watched, application: withoutNeeds(application!) }, false)
+      ? new RequestMeter({ ...watched, application: withoutNeeds(application) }, false)
       : this.#requests;
     this.#meters = [...new Set([this.#requests, this.#guessedRequests, this.#likelyRequests, this.#ownRequests])];
     this.#workloads = watched.workloads.map(({ wanted }) => new Series(wanted));
   }
 
-  sample(trial: Trial, pods: readonly Pod[]): void {
+  sample(trial: Trial): void {
+    const { pods, lost } = trial;
     const at = (trial.nowMs - this.#startMs) / 1000;
     const reach = new Reachability(withSyncedProxies(trial), this.#reach);
     this.#reach = reach;
@@ -261,21 +265,21 @@ export class OutageMeter {
     if (isSame) for (const series of this.#workloads) series.add(at);
     else this.#sampleWorkloads(trial, reach, at);
     const { services, ports } = this.#watched;
-    const shareOf = (service: EntryPoint) => reach.answeredShare(service, this.#balancers, ports?.get(service));
+    const shareOf = (service: EntryPoint) => reach.answeredShare(service, this.#balancers, ports.get(service));
     const own = services.map(shareOf);
-    const { lost } = trial;
+
     const atPods = this.#balancers.without(lost, () =>
       own.map((share, i) => (share === 1 || lost.size === 0 ? share : shareOf(services[i]!))),
     );
-    for (const meter of this.#meters) meter.sample(at, own, atPods, this.#outvoted);
+    for (const meter of this.#meters) meter.sample(at, own, atPods, this.outvoted);
   }
 
   #sampleWorkloads(trial: Trial, reach: Reachability, at: number): void {
     const byWorkload = podsByWorkload(trial, this.#pods);
     this.#byWorkload = byWorkload;
     this.#listensAtMs = reach.nextListensAtMs;
-    this.#outvoted = this.#watched.workloads.flatMap(({ object, name }) => {
-      const quorum = this.#watched.application?.programs.get(displayName(name))?.quorum?.value;
+    this.outvoted = this.#watched.workloads.flatMap(({ object, program }) => {
+      const quorum = program.quorum?.value;
       const members = quorum?.workloads.flatMap((one) => byWorkload.get(one) ?? []) ?? [];
       return members.filter((pod) => reach.isListening(pod)).length < (quorum?.majority ?? 0) ? [object] : [];
     });
@@ -293,15 +297,6 @@ export class OutageMeter {
    */
   get dueAtMs(): number {
     return Math.min(this.#balancers.changesAtMs, this.#listensAtMs);
-  }
-
-  isDue(nowMs: number): boolean {
-    return nowMs >= this.dueAtMs;
-  }
-
-  /** The workloads that had lost their quorum at the last sample. */
-  get outvoted(): readonly KubeObject[] {
-    return this.#outvoted;
   }
 
   /** The pods that a workload had at the last sample. */
@@ -356,11 +351,10 @@ export class OutageMeter {
   get workloads(): readonly Omit<WorkloadFigures, "decidedBy">[] {
     const { services, workloads, application } = this.#watched;
     const providers = services.flatMap((one) =>
-      hasBackends(one) ? [] : (application?.providers.get(serviceKey(one)) ?? []),
+      hasBackends(one) ? [] : (application.providers.get(serviceKey(one)) ?? []),
     );
-    return workloads.map(({ name, wanted }, i) => {
-      const { object } = application?.programs.get(displayName(name)) ?? {};
-      const hasNoService = object && !runsOnce(object) && !providers.some((one) => bringsWorkTo(object, one));
+    return workloads.map(({ name, wanted, program: { object } }, i) => {
+      const hasNoService = !runsOnce(object) && !providers.some((one) => bringsWorkTo(object, one));
       const { lowest, value, secondsAtZero, secondsBelow, recoveredAfterSeconds } = this.#workloads[i]!;
       return {
         ...name,

@@ -3,8 +3,8 @@ import { findCondition } from "../../../models/machinery/conditions.ts";
 import type { KubeObject, Pod, PodDisruptionBudget } from "../../../models/machinery/kinds/index.ts";
 import { isDeleting } from "../../../models/machinery/meta.ts";
 import { attachedDisks, diskOnOtherNode } from "../cluster/driver/disks.ts";
-import { displayName, displayNameOf } from "../cluster/driver/names.ts";
-import type { Application } from "./application/index.ts";
+import { displayName } from "../cluster/driver/names.ts";
+import type { Program } from "./application/index.ts";
 import { containersOf, covers } from "./application/selection.ts";
 import { type Observations, pausesBeforeStop } from "./deciding-fields.ts";
 import type { MeasuredSubjects, OutageMeter } from "./meter.ts";
@@ -44,20 +44,19 @@ export class WorkloadObserver {
 
   /** Returns the observations about the workload at `index`. Call it at the end of the run. */
   observationsOf(index: number, trial: Trial, services: readonly ServiceFigures[]): Observations {
-    const { workloads, application } = this.#watched;
-    const { object, name } = workloads[index]!;
+    const { object, name, program } = this.#watched.workloads[index]!;
     const pods = this.#meter.podsOf(name);
     const pending = pods.find(({ spec }) => (spec.nodeName ?? "") === "");
     const { lost } = trial;
     return {
       refusal: creationFailureOf(trial, name) ?? undefined,
       ...this.#seen[index],
-      program: application?.programs.get(displayName(name)),
+      program,
       hasFailedRequests: services.some(
         ({ causedBy = [], podFailingSeconds }) =>
           podFailingSeconds !== 0 && causedBy.some((one) => displayName(one) === displayName(name)),
       ),
-      serving: servingContainerOf(object, application),
+      serving: servingContainerOf(object, program),
       hasBudget: budgetOf(trial, object) !== undefined,
       nodes: trial.nodes,
       unschedulable: findCondition(pending?.status?.conditions, "PodScheduled")?.message,
@@ -90,9 +89,8 @@ export function budgetOf(trial: Trial, workload: KubeObject): PodDisruptionBudge
 }
 
 /** The index of the container that gets the requests. Of several, one that stops without a pause is the likeliest to drop them. */
-function servingContainerOf(workload: KubeObject, application: Application | undefined): number {
-  const program = application?.programs.get(displayNameOf(workload));
+function servingContainerOf(workload: KubeObject, program: Program): number {
   const containers = containersOf(workload);
-  const indexes = (program?.servers ?? []).map((server) => containers.findIndex(({ name }) => name === server));
+  const indexes = program.servers.map((server) => containers.findIndex(({ name }) => name === server));
   return indexes.find((i) => !pausesBeforeStop(containers[i]!, program)) ?? indexes[0] ?? 0;
 }

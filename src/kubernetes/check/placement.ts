@@ -5,8 +5,9 @@ import type { KubeObject, Node, Pod } from "../../../models/machinery/kinds/inde
 import { isDeleting } from "../../../models/machinery/meta.ts";
 import { isPodReady } from "../../../models/machinery/pods.ts";
 import { HOSTNAME_LABEL, ZONE_LABEL } from "../../../models/machinery/well-known.ts";
+import { sumBy } from "../../engine/simulator/collections.ts";
 import { entryPointName } from "../cluster/driver/ingress.ts";
-import { displayName, displayNameOf } from "../cluster/driver/names.ts";
+import { displayName, displayNameOf, objectNameOf } from "../cluster/driver/names.ts";
 import { zoneOf } from "../cluster/driver/nodes.ts";
 import { podsByWorkload, podsOf } from "../cluster/driver/workloads.ts";
 import { podSpecOf } from "../cluster/manifests/index.ts";
@@ -20,17 +21,15 @@ import { type ModelledState, runExperiment } from "./experiment.ts";
 import type { Misplaced } from "./findings/context.ts";
 import { WITHOUT_SERVICE } from "./findings/keys.ts";
 import type { Incident, IncidentTarget } from "./incidents.ts";
-import type { MeasuredSubjects } from "./meter.ts";
+import type { MeasuredSubjects, MeasuredWorkload } from "./meter.ts";
 import { budgetOf } from "./observations.ts";
 import { untilHeartbeatMs } from "./phases.ts";
 import { PLACEMENT_CUT_SHORT } from "./report/findings.ts";
 import { durationInWords } from "./report/wording.ts";
 import type { Finding, IncidentResult, WorkloadFigures } from "./result.ts";
 import { startTimerSeconds, TIMER_SECONDS_MAX } from "./timers.ts";
-import type { Trial } from "./trial.ts";
+import { deletionOf, type Trial } from "./trial.ts";
 import { downtimeOf, isSilentForever } from "./worst.ts";
-
-type Workload = MeasuredSubjects["workloads"][number];
 
 /** A failure domain: a node or a zone, which an incident takes down as a whole. */
 export interface Domain {
@@ -67,26 +66,26 @@ const QUIET_MS = 30_000;
 /** A finding for each workload that survives an incident only because of where the scheduler happened to put it. */
 export function placementFindings(
   steady: ModelledState,
-  watched: MeasuredSubjects & { readonly application: Application },
+  watched: MeasuredSubjects,
   incidents: readonly Incident[],
   results: readonly IncidentResult[],
   misplaced: readonly Misplaced[] = [],
 ): readonly Finding[] {
   const { application } = watched;
   // `missing-namespace` tells of such a budget, so nobody is advised to write a second one.
-  const hasMisplacedBudget = ({ name }: Workload) =>
+  const hasMisplacedBudget = ({ name }: MeasuredWorkload) =>
     misplaced.some(
       ({ object, selected }) =>
         object.kind === "PodDisruptionBudget" && selected.map(displayNameOf).includes(displayName(name)),
     );
   const measured = { ...watched, application: withoutNeeds(application) };
-  const isPlaced = ({ name }: Workload) => steady.placed.some((one) => displayName(one) === displayName(name));
-  const findings = new Map<Workload, Finding>();
+  const isPlaced = ({ name }: MeasuredWorkload) => steady.placed.some((one) => displayName(one) === displayName(name));
+  const findings = new Map<MeasuredWorkload, Finding>();
   const unfinished: Finding[] = [];
   // Workloads without a Service are moved in runs of their own, so that they take no room from the others.
   const groups = [
     watched.workloads.filter((one) => servicesOf(one, application).length > 0),
-    watched.workloads.filter((one) => application.programs.get(displayName(one.name))!.services.length === 0),
+    watched.workloads.filter((one) => one.program.services.length === 0),
   ];
   for (const { domain, group } of groups.flatMap((group) => DOMAINS.map((domain) => ({ domain, group })))) {
     const incident = incidents.find(({ name }) => domain.incidents.includes(name));
@@ -99,33 +98,24 @@ export function placementFindings(
         !findings.has(one) &&
         !isPlaced(one) &&
         (domain.name === "zone" || !isForcedApart(one.object, domain.label)) &&
-        !tried.some((result) => isDown(one, result, application)),
+        !tried.some((result) => isDown(one, result)),
     );
     for (let round = 0; round < ROUNDS_MAX && left.length > 0; round++) {
       const target = domainAround(steady.trial, left[0]!, domain);
       const { nodes } = target;
       const trial = packed(steady.trial, left, nodes, application);
-      const outside = (one: Workload) =>
+      const outside = (one: MeasuredWorkload) =>
         podsOf(trial, one.name).filter((pod) => !nodes.includes(pod.spec.nodeName ?? "")).length;
-      const exposed = left.filter(
-        (one) => podsOf(trial, one.name).every(isPodReady) && outside(one) < neededBy(one, application),
-      );
+      const exposed = left.filter((one) => podsOf(trial, one.name).every(isPodReady) && outside(one) < neededBy(one));
       if (exposed.length > 0) {
-        const result = runExperiment(trial, incident, target, measured, {
-          phaseMs: untilHeartbeatMs(trial, nodes),
-          isFilmed: false,
-        });
+        const phaseMs = untilHeartbeatMs(trial, nodes);
+        const result = runExperiment(trial, incident, target, measured, { phaseMs, isFilmed: false });
         if (result.cutShortBecause !== undefined)
           unfinished.push(...cutShortNotes(exposed, domain, result.cutShortBecause));
-        for (const one of exposed)
-          for (const finding of findingOf(
-            one,
-            domain,
-            result,
-            application,
-            budgetOf(trial, one.object) !== undefined || hasMisplacedBudget(one),
-          ))
-            findings.set(one, finding);
+        for (const one of exposed) {
+          const isBudgeted = budgetOf(trial, one.object) !== undefined || hasMisplacedBudget(one);
+          for (const finding of findingOf(one, domain, result, application, isBudgeted)) findings.set(one, finding);
+        }
       }
       left = left.slice(1).filter((one) => outside(one) === one.wanted);
     }
@@ -142,7 +132,7 @@ export function placementFindings(
 /** Returns the findings that {@link placementFindings} or the worst placement may give, if the right incidents run. */
 export function possiblePlacementFindings(
   trial: Trial,
-  workloads: readonly Workload[],
+  workloads: readonly MeasuredWorkload[],
 ): readonly Pick<Finding, "kind" | "namespace" | "name" | "id">[] {
   return workloads
     .filter(({ name, wanted }) => wanted > 1 && name.kind !== "DaemonSet")
@@ -153,7 +143,7 @@ export function possiblePlacementFindings(
     });
 }
 
-function cutShortNotes(workloads: readonly Workload[], domain: Domain, reason: string): readonly Finding[] {
+function cutShortNotes(workloads: readonly MeasuredWorkload[], domain: Domain, reason: string): readonly Finding[] {
   const text = `may be down longer with its pods in one ${domain.name}, because that run was cut short: ${reason}`;
   return workloads.map(({ name }) => ({ ...name, id: PLACEMENT_CUT_SHORT, key: domain.name, severity: "note", text }));
 }
@@ -163,14 +153,14 @@ function cutShortNotes(workloads: readonly Workload[], domain: Domain, reason: s
  * incidents drain one node at a time, but autoscalers and surge upgrades do not, and only a budget makes them wait.
  */
 function simultaneousDrains(
-  workload: Workload,
+  workload: MeasuredWorkload,
   trial: Trial,
   application: Application,
   ofPlacement: Finding | undefined,
 ): readonly Finding[] {
   const { name, object, wanted } = workload;
   const [service] = servicesOf(workload, application);
-  const needed = neededBy(workload, application);
+  const needed = neededBy(workload);
   if (wanted <= needed || name.kind === "DaemonSet" || service === undefined) return [];
   const budget = budgetOf(trial, object);
   const { expectedPods = 0, desiredHealthy = 0 } = budget?.status ?? {};
@@ -192,7 +182,7 @@ function simultaneousDrains(
 }
 
 /** Returns the node or zone that has the first pod of a workload, as the target of an incident. */
-export function domainAround(trial: Trial, workload: Workload, domain: Domain): IncidentTarget {
+export function domainAround(trial: Trial, workload: MeasuredWorkload, domain: Domain): IncidentTarget {
   const home = trial.nodes.find(({ metadata }) => metadata.name === podsOf(trial, workload.name)[0]!.spec.nodeName)!;
   const nodes = trial.nodes.filter((node) => domain.of(node) === domain.of(home)).map(({ metadata }) => metadata.name);
   return { name: domain.of(home), nodes, workload: null, equal: [] };
@@ -214,23 +204,23 @@ export function isForcedApart(object: KubeObject, label: string): boolean {
 }
 
 /** Returns the keys of the Services that select all pods of a workload, rather than a single pod. */
-function servicesOf({ name }: Workload, { programs, providers }: Application): readonly string[] {
-  return programs.get(displayName(name))!.services.filter((key) => !isForOnePod(providers.get(key)!.service));
+function servicesOf({ program }: MeasuredWorkload, { providers }: Application): readonly string[] {
+  return program.services.filter((key) => !isForOnePod(providers.get(key)!.service));
 }
 
 /** Returns the number of its pods that a workload needs in order to answer requests. */
-function neededBy({ name, wanted }: Workload, { programs }: Application): number {
-  const quorum = programs.get(displayName(name))?.quorum?.value;
+function neededBy({ wanted, program }: MeasuredWorkload): number {
+  const quorum = program.quorum?.value;
   return quorum === undefined ? 1 : Math.max(1, quorum.majority - (quorum.members - wanted));
 }
 
-function figuresOf({ name }: Workload, { workloads }: IncidentResult): WorkloadFigures | undefined {
+function figuresOf({ name }: MeasuredWorkload, { workloads }: IncidentResult): WorkloadFigures | undefined {
   return workloads.find((one) => displayName(one) === displayName(name));
 }
 
-function isDown(workload: Workload, result: IncidentResult, application: Application): boolean {
+function isDown(workload: MeasuredWorkload, result: IncidentResult): boolean {
   const figures = figuresOf(workload, result);
-  return figures !== undefined && figures.readyMin < neededBy(workload, application);
+  return figures !== undefined && figures.readyMin < neededBy(workload);
 }
 
 /**
@@ -239,7 +229,7 @@ function isDown(workload: Workload, result: IncidentResult, application: Applica
  */
 export function packed(
   steady: Trial,
-  workloads: readonly Workload[],
+  workloads: readonly MeasuredWorkload[],
   nodes: readonly string[],
   { programs }: Application,
 ): Trial {
@@ -255,12 +245,12 @@ export function packed(
     const byWorkload = podsByWorkload(trial);
     return workloads.flatMap(({ name }) => byWorkload.get(displayName(name)) ?? []);
   };
-  const secondsOf = ({ object, name, wanted }: Workload) => {
+  const secondsOf = ({ object, name, wanted }: MeasuredWorkload) => {
     const { terminationGracePeriodSeconds: grace = 30 } = podSpecOf(object)!;
     return wanted * (grace + startTimerSeconds(object) + (programs.get(displayName(name))?.start?.value.seconds ?? 0));
   };
   const limitMs = QUIET_MS + 1000 * Math.min(TIMER_SECONDS_MAX, Math.max(...workloads.map(secondsOf)));
-  const wanted = workloads.reduce((sum, one) => sum + one.wanted, 0);
+  const wanted = sumBy(workloads, (one) => one.wanted);
   const isRefused = ({ status }: Pod) => findCondition(status?.conditions, "PodScheduled")?.status === "False";
   const isUp = (pod: Pod) => isPodReady(pod) && !isDeleting(pod);
   send(others.map((node) => ({ kind: "cordon", node })));
@@ -271,15 +261,7 @@ export function packed(
       .filter((all) => !all.some(isRefused))
       .flatMap((all) => all.find(({ spec }) => !nodes.includes(spec.nodeName ?? "")) ?? []);
     if (moving.length === 0) break;
-    send(
-      moving.map(({ metadata: { name, namespace = "default" } }) => ({
-        kind: "delete",
-        resource: "pods",
-        namespace,
-        name,
-        wait: false,
-      })),
-    );
+    send(moving.map(objectNameOf).map(deletionOf));
     trial.cluster.runUntil(
       () => pods().filter((pod) => isUp(pod) || isRefused(pod)).length >= wanted && !pods().some(isDeleting),
       limitMs,
@@ -294,7 +276,7 @@ export function packed(
 }
 
 function findingOf(
-  workload: Workload,
+  workload: MeasuredWorkload,
   domain: Domain,
   result: IncidentResult,
   application: Application,
@@ -313,7 +295,7 @@ function findingOf(
   const worst = isOfPods ? downtimeOf(figures) : ofService;
   if (worst === undefined) return [];
   const harm = isOfPods ? "leaves it without a ready pod" : `takes ${entryPointName(worst)} down`;
-  const isQuorum = neededBy(workload, application) > 1;
+  const isQuorum = neededBy(workload) > 1;
   const isPreferred = domain.name === "node" && isKeptApart(workload.object);
   const time = isSilentForever(worst) ? "forever" : `for ${durationInWords(worst.outageSeconds)}`;
   const isDrainable = domain.name === "node" && !isBudgeted;

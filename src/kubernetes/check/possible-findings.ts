@@ -9,9 +9,9 @@ import type { Statement } from "./application/index.ts";
 import { assess } from "./assessment.ts";
 import { type ModelledState, subjectsToMeasure } from "./experiment.ts";
 import { INCIDENTS } from "./incidents.ts";
-import { applyManifests, assertFewEnoughPods } from "./index.ts";
+import { type AssessedCheck, applyManifests, assertFewEnoughPods } from "./index.ts";
 import { checkInputOf } from "./input/load.ts";
-import type { CheckManifests } from "./input/types.ts";
+import { type CheckManifests, objectsIn } from "./input/types.ts";
 import { possiblePlacementFindings } from "./placement.ts";
 import { findingsOf } from "./report/findings.ts";
 import type { Finding } from "./result.ts";
@@ -19,24 +19,18 @@ import { unmeasuredFindings } from "./unmeasured-findings.ts";
 
 type Found = Pick<Finding, "kind" | "namespace" | "name" | "id">;
 
-interface Check {
-  readonly manifests: CheckManifests;
-  readonly statements: readonly Statement[];
-  readonly steady: ModelledState;
-  readonly nodes: readonly Node[];
-  readonly namespace: string | undefined;
-  readonly findings: readonly Finding[];
-  readonly hasBaseline: boolean;
-  /** Reads the manifest files that share `seatrial.expect` with this check. */
-  readonly filesInFolders: () => readonly ManifestFile[];
-}
-
 /**
  * Returns a function that says whether an object, or any object for `*`, has a finding of a rule. If this check has none,
  * the function also tries the other checks that may read the statement: that of the whole folder, and that of each file.
+ *
+ * @param filesInFolders reads the manifest files that share `seatrial.expect` with this check
  */
-export function findingLookup(check: Check): (subject: string, rule: string) => boolean {
-  const { manifests, statements, steady, nodes, namespace, findings, hasBaseline } = check;
+export function findingLookup(
+  { manifests, calm, nodes, findings, baseline }: AssessedCheck,
+  namespace: string | undefined,
+  filesInFolders: () => readonly ManifestFile[],
+): (subject: string, rule: string) => boolean {
+  const { statements = [] } = manifests;
   const ofFiles = (files: readonly ManifestFile[], stated: readonly Statement[]) => {
     const input = checkInputOf(files, namespace);
     return findingsWith(input.manifests, stated, input.nodes.length > 0 ? input.nodes : nodes);
@@ -47,11 +41,11 @@ export function findingLookup(check: Check): (subject: string, rule: string) => 
 
   function* findingsToTry(subject: string): Generator<readonly Found[]> {
     yield findings;
-    yield cache.getOrInsertComputed("this check", () => findingsInAnyIncident(manifests, steady));
+    yield cache.getOrInsertComputed("this check", () => findingsInAnyIncident(manifests, calm));
     // A report prints its lines together, and one of its facts may remove the finding that another line dismisses.
     if (statements.some(({ key }) => key !== "harmless"))
       yield cache.getOrInsertComputed("no facts", () => findingsWith(manifests, [], nodes));
-    shared ??= check.filesInFolders();
+    shared ??= filesInFolders();
     const files = shared;
     if (files.length < 2) return;
     yield cache.getOrInsertComputed("all files", () => ofFiles(files, statements));
@@ -61,7 +55,7 @@ export function findingLookup(check: Check): (subject: string, rule: string) => 
   }
 
   return (subject, rule) => {
-    if (rule === "refused-change" && !hasBaseline) return true;
+    if (rule === "refused-change" && baseline === null) return true;
     const isMeant = (one: Found) => one.id === rule && (subject === "*" || displayName(one) === subject);
     return findingsToTry(subject).some((found) => found.some(isMeant));
   };
@@ -75,7 +69,7 @@ function findingsWith(
 ): readonly Found[] {
   const manifests = { ...given, statements };
   try {
-    assertFewEnoughPods(manifests.objects.map(({ object }) => object));
+    assertFewEnoughPods(objectsIn(manifests));
     return findingsInAnyIncident(manifests, applyManifests(manifests, nodes));
   } catch (error) {
     if (error instanceof UsageError) return [];
@@ -85,8 +79,8 @@ function findingsWith(
 
 /** Includes the findings that only some incidents give, and those that only leave a limit undecided. */
 function findingsInAnyIncident(manifests: CheckManifests, steady: ModelledState): readonly Found[] {
-  const application = steady.application!;
-  const objects = manifests.objects.map(({ object }) => object);
+  const { application } = steady;
+  const objects = objectsIn(manifests);
   const assessed = assess(steady, manifests, [], [], () => false);
   const facts = { loaded: steady.loaded, findings: [...steady.findings, ...assessed.findings] };
   const unmeasured = unmeasuredFindings({ objects, application, facts });

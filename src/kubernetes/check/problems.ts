@@ -5,6 +5,7 @@ import {
   blockedIn,
   type Expectation,
   expectationFor,
+  FIGURES,
   includesIncident,
   isPlanned,
   type LimitedFigure,
@@ -19,7 +20,7 @@ import {
   noveltyOf,
   originOfIdle,
 } from "./report/findings.ts";
-import type { Baseline, CheckProblem, CheckResult, Finding, IncidentResult, ServiceFigures } from "./result.ts";
+import type { Baseline, CheckProblem, CheckResult, Finding, Gate, IncidentResult, ServiceFigures } from "./result.ts";
 import {
   allPeaksOf,
   isSilentForever,
@@ -36,9 +37,7 @@ import {
  */
 const TOLERANCES = { outageSeconds: 10, recoveredAfterSeconds: 10, failedShare: 0.05 };
 
-const FIGURES: readonly LimitedFigure[] = ["outageSeconds", "failedShare", "recoveredAfterSeconds"];
-
-type Facts = Pick<CheckResult, "loaded" | "incidents"> & Partial<Pick<CheckResult, "findings">>;
+type Facts = Pick<CheckResult, "loaded" | "findings" | "incidents">;
 
 /**
  * Lists the problems that fail a check: objects that do not start or are rejected, findings of severity failure, and
@@ -161,28 +160,15 @@ export function limitsFor(
 
 /**
  * Returns the names of the measured services and workloads for which the user has set a finite limit, such as a maximum
- * outage, in at least one incident.
+ * outage, and the names of the incidents in which they have one.
  */
-export function limitedServices(
+export function limitsInEffect(
   incidents: readonly IncidentResult[],
   expectations: readonly Expectation[],
-): readonly string[] {
-  return [...new Set(limitedPeaks(incidents, expectations).map(({ service }) => service))];
-}
-
-/** Returns the names of the incidents in which a measured service or workload has a finite limit. */
-export function limitedIncidents(
-  incidents: readonly IncidentResult[],
-  expectations: readonly Expectation[],
-): readonly string[] {
-  return [...new Set(limitedPeaks(incidents, expectations).map(({ incident }) => incident))];
-}
-
-function limitedPeaks(
-  incidents: readonly IncidentResult[],
-  expectations: readonly Expectation[],
-): readonly PeakFigures[] {
-  return allPeaksOf(incidents).filter(({ service, incident }) => limitsFor(expectations, service, incident).length > 0);
+): Pick<Gate, "limited" | "limitedIn"> {
+  const peaks = allPeaksOf(incidents).filter((one) => limitsFor(expectations, one.service, one.incident).length > 0);
+  const distinct = (field: "service" | "incident") => [...new Set(peaks.map((one) => one[field]))];
+  return { limited: distinct("service"), limitedIn: distinct("incident") };
 }
 
 function keyOf({ service, incident }: Pick<PeakFigures, "service" | "incident">): string {

@@ -74,8 +74,7 @@ export type Severity = "failure" | "warning" | "note";
  * name.
  */
 export interface Finding extends CheckFinding, Partial<SourceLocation> {
-  /** Absent for a warning, until the finding enters a result. */
-  readonly severity?: Severity;
+  readonly severity: Severity;
   /** The path of the field that the finding is about, such as `spec.ports[0].targetPort`. */
   readonly field?: string;
   /**
@@ -109,7 +108,6 @@ export interface Finding extends CheckFinding, Partial<SourceLocation> {
  * the command.
  */
 export interface Risk extends Finding {
-  readonly severity: Severity;
   /**
    * Set if the harm was not measured, or only under an assumption about the program: says which, and how to confirm it.
    * Reports list such a warning as an observation. A failure can have it too, because it does not affect the verdict.
@@ -403,4 +401,13 @@ export interface BlockedOperation {
 export interface TimelineEntry {
   readonly atSeconds: number;
   readonly what: string;
+}
+
+/** The input of the page of `check`. */
+export interface CheckData {
+  /** The manifests, as the user named them. */
+  readonly paths: readonly string[];
+  readonly result: CheckResult;
+  /** The description of each incident, by name. */
+  readonly summaries: Readonly<Record<string, string>>;
 }

@@ -5,7 +5,14 @@ import { INCIDENTS } from "./incidents.ts";
 import type { Finding } from "./result.ts";
 import { RULE_IDS, withEffect } from "./rule-effects.ts";
 
-const findingOf = (id: string): Finding => ({ kind: "Deployment", namespace: "shop", name: "web", id, text: "" });
+const findingOf = (id: string): Finding => ({
+  kind: "Deployment",
+  namespace: "shop",
+  name: "web",
+  id,
+  severity: "warning",
+  text: "",
+});
 
 test("the manual lists exactly the rules that a statement can call harmless", () => {
   const manual = readFileSync(new URL("../../../docs/reference/check-input.md", import.meta.url), "utf8");

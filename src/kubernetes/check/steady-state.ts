@@ -17,7 +17,6 @@ import { podSpecOf, prerequisitesOf } from "../cluster/manifests/index.ts";
 import { podMetadataOf } from "../cluster/manifests/pod-specs.ts";
 import { inInstallOrder } from "../cluster/scenario/user-manifests.ts";
 import { claimTemplatesOf } from "./application/selection.ts";
-import { awaitedBy } from "./awaited-resource.ts";
 import { ProgressDeadlines } from "./deadlines.ts";
 import { type Context, finding } from "./findings/context.ts";
 import { findingsIn } from "./findings/index.ts";
@@ -27,9 +26,10 @@ import type { Placement } from "./input/types.ts";
 import { ASSUMED_TO_EXIST, externalReferences, missingReferenceIn } from "./references.ts";
 import { RejectedPods } from "./rejected-pods.ts";
 import type { Finding, LoadedObject } from "./result.ts";
+import { awaitedBy } from "./scripts/workloads.ts";
 import { portsWithPods } from "./service-ports.ts";
 import { startTimerSeconds, TIMER_SECONDS_MAX } from "./timers.ts";
-import { Trial } from "./trial.ts";
+import { deletionOf, Trial } from "./trial.ts";
 
 /** A cluster in which the manifests have been applied, and everything that can run does. */
 export interface SteadyState {
@@ -38,6 +38,11 @@ export interface SteadyState {
   readonly findings: readonly Finding[];
   /** The workloads whose pods were placed on the same nodes as in a cluster dump. */
   readonly placed: readonly ObjectName[];
+}
+
+/** Returns the display names of the objects that run. */
+export function runningIn(loaded: readonly LoadedObject[]): ReadonlySet<string> {
+  return new Set(loaded.filter(({ state }) => state === "running").map(displayName));
 }
 
 /**
@@ -89,11 +94,7 @@ export function reachSteadyState(
   );
   const workloads = objects.filter((object) => podSpecOf(object) !== null && obstacles.get(object) === null);
   const quietMs = QUIET_MS + 1000 * (programs.startSeconds + Math.max(0, ...workloads.map(startTimerSeconds)));
-  const placed = validPlacements(
-    placements,
-    workloads,
-    trial.nodes.map(({ metadata }) => metadata.name),
-  );
+  const placed = validPlacements(placements, workloads, trial.nodes);
   const isPlaced = new Set(placed.map(({ workload }) => displayName(workload)));
   const withoutPods = workloads.filter((object) => isPlaced.has(displayNameOf(object)));
   applyObjects(trial, withoutPods, (object) => withSpec(programs.prepare(object), { replicas: 0 }));
@@ -104,12 +105,8 @@ export function reachSteadyState(
     podSpecOf(object) === null ? object : keptAfterItsEnd(programs.prepare(object));
   for (const [object, reason] of applyObjects(trial, [...workloads, ...late], prepare)) refusals.set(object, reason);
   const deadlines = new ProgressDeadlines(trial.nowMs);
-  const stopped = settle(
-    trial,
-    workloads.filter((object) => !refusals.has(object)),
-    quietMs,
-    deadlines,
-  );
+  const accepted = workloads.filter((object) => !refusals.has(object));
+  const stopped = settle(trial, accepted, quietMs, deadlines);
   const loaded = objects.map((object): LoadedObject => {
     const name = objectNameOf(object);
     const refusal = refusals.get(object);
@@ -183,8 +180,7 @@ function removeFinished(trial: Trial, workloads: readonly KubeObject[]): void {
     .filter(isRemovedAfterSuccess)
     .map(objectNameOf)
     .filter((name) => podsOf(trial, name).some(({ status }) => status?.phase === "Succeeded"));
-  for (const { kind, namespace, name } of finished)
-    trial.kubectl({ kind: "delete", resource: `${kind.toLowerCase()}s`, namespace, name, wait: false });
+  for (const name of finished) trial.kubectl(deletionOf(name));
   if (finished.length > 0) trial.run(AFTERWARDS_MS);
 }
 

@@ -3,6 +3,7 @@ import type { KubectlResponse } from "../../../models/kubectl/index.ts";
 import type { KubeObject, Node, Pod } from "../../../models/machinery/kinds/index.ts";
 import { msToUs } from "../../raft-suites/members/raft-config.ts";
 import type { Cluster, InjectedFault } from "../cluster/driver/cluster.ts";
+import type { ObjectName } from "../cluster/driver/names.ts";
 import type { KubectlCommand } from "../cluster/system/requests.ts";
 
 /**
@@ -89,4 +90,9 @@ export class Trial {
     const fault = this.cluster.inject("nodeCutOff", { node: host });
     this.world.schedule(this.world.now + msToUs(durationMs), () => this.cluster.heal(fault));
   }
+}
+
+/** The command that deletes an object, and does not wait until it is gone. */
+export function deletionOf({ kind, namespace, name }: ObjectName): KubectlCommand {
+  return { kind: "delete", resource: `${kind.toLowerCase()}s`, namespace, name, wait: false };
 }

@@ -150,7 +150,7 @@ test("a missing readiness probe is the cause if a rollout outruns a quorum", asy
 test("a share that is rounded to zero exceeds a limit of zero", () => {
   const figures = { namespace: "default", name: "web", outageSeconds: 0, failedShare: 0, recoveredAfterSeconds: 900 };
   const run = { incident: "rollout", target: "", equalTargets: [], workloads: [], blocked: [], timeline: [] };
-  const facts = { loaded: [], incidents: [{ ...run, services: [{ ...figures, failingSeconds: 0.2 }] }] };
+  const facts = { loaded: [], findings: [], incidents: [{ ...run, services: [{ ...figures, failingSeconds: 0.2 }] }] };
   const limit = { service: "*", incident: "*", figure: "failedShare", most: 0, from: "" } as const;
   expect(problemsIn(facts, [limit], null)).toMatchObject([{ text: expect.stringContaining("less than 0.1 %") }]);
 });

@@ -6,7 +6,7 @@
 import type { Webhook, WebhookConfiguration } from "../../../models/apiserver/admission/dynamic/types.ts";
 import type { KubeObject } from "../../../models/machinery/kinds/index.ts";
 import { matchesLabels, selectorOf } from "../../../models/machinery/selectors.ts";
-import { displayName, displayNameOf, objectNameOf } from "../cluster/driver/names.ts";
+import { displayNameOf, objectNameOf } from "../cluster/driver/names.ts";
 import { Reachability } from "../cluster/driver/reachability.ts";
 import { podsOf, servicesWithPods } from "../cluster/driver/workloads.ts";
 import type { ManifestSpec } from "../cluster/scenario/schema.ts";
@@ -15,8 +15,8 @@ import { podLabelsOf, serviceKey } from "./application/selection.ts";
 import { failedWebhookIn } from "./deciding-fields.ts";
 import type { Finding } from "./result.ts";
 import { isAnswering } from "./service-ports.ts";
-import { applyObjects, type SteadyState } from "./steady-state.ts";
-import type { Trial } from "./trial.ts";
+import { applyObjects, runningIn, type SteadyState } from "./steady-state.ts";
+import { deletionOf, type Trial } from "./trial.ts";
 
 /**
  * The API groups of the objects that controllers, kubelets and incidents write. Only a webhook that matches one of
@@ -118,6 +118,13 @@ export function registerWebhooks(trial: Trial, configurations: readonly WebhookC
 /** The part of the advice for `webhook-guards-all-pods` that no patch can carry out. */
 export const LIMIT_WEBHOOK = "limit the webhook with an objectSelector";
 
+/** The harm that a webhook does while its Service is down, by the id of the rule. */
+const HARMS = {
+  "webhook-guards-all-pods": "no pod of any other application can start; the Service has only one pod",
+  "webhook-guards-kube-system": "no pod of kube-system, such as those of DNS and the network, can be created",
+  "webhook-guards-itself": "its own pods cannot be created either, so it never comes back",
+};
+
 /**
  * Takes down the Service of each active webhook, tries the operations that the cluster then needs in order to recover,
  * and reports those that fail.
@@ -127,16 +134,16 @@ export function webhookFindings(
   objects: readonly KubeObject[],
   { providers }: Application,
 ): readonly Finding[] {
-  const running = new Set(loaded.filter(({ state }) => state === "running").map(displayName));
+  const running = runningIn(loaded);
   const configurations = failClosedWebhooksIn(objects).filter((one) => running.has(displayNameOf(one)));
   const keys = new Set(configurations.flatMap(({ webhooks = [] }) => webhooks.map(serviceOf)));
   return [...keys].flatMap((key) => {
     const { service, workloads = [] } = providers.get(key) ?? {};
     if (service === undefined) return [];
     const trial = steady.copy();
-    const { name, namespace = "default" } = service.metadata;
+    const { namespace = "default" } = service.metadata;
     applyObjects(trial, [BYSTANDER]);
-    trial.kubectl({ kind: "delete", resource: "services", namespace, name, wait: false });
+    trial.kubectl(deletionOf(objectNameOf(service)));
     trial.run(ANSWER_MS);
     const own = workloads.map((workload) => refuserOf(trial, podIn(namespace, podLabelsOf(workload)))).find(Boolean);
     const ofSystem = own ?? refuserOf(trial, podIn("kube-system", {}));
@@ -146,29 +153,21 @@ export function webhookFindings(
       webhooks.some((one) => one.name === refuser && serviceOf(one) === key),
     );
     if (configuration === undefined) return isAlone ? evictionGuards(configurations, key, objects) : [];
-    const [id, what] =
-      ofSystem === undefined
-        ? ["webhook-guards-all-pods", "no pod of any other application can start; the Service has only one pod"]
-        : own === undefined
-          ? [
-              "webhook-guards-kube-system",
-              "no pod of kube-system, such as those of DNS and the network, can be created",
-            ]
-          : ["webhook-guards-itself", "its own pods cannot be created either, so it never comes back"];
-    const finding: Finding = {
+    const ofOthers = ofSystem === undefined ? "webhook-guards-all-pods" : "webhook-guards-kube-system";
+    const id = own === undefined ? ofOthers : "webhook-guards-itself";
+    return {
       ...objectNameOf(configuration),
       id,
       key: refuser!,
       ...(workloads.length === 1 ? { servedBy: displayNameOf(workloads[0]!) } : {}),
       severity: "warning",
       field: policyFieldOf(configuration, refuser!, objects),
-      text: `has failurePolicy: Fail for webhook ${refuser}: while Service ${key} has no ready pod, ${what}`,
+      text: `has failurePolicy: Fail for webhook ${refuser}: while Service ${key} has no ready pod, ${HARMS[id]}`,
       fix:
         ofSystem === undefined
           ? `run two or more replicas, or ${LIMIT_WEBHOOK}`
           : `exempt ${[...new Set([namespace, "kube-system"])].join(" and ")} with a namespaceSelector`,
     };
-    return [finding];
   });
 }
 

@@ -6,10 +6,11 @@ import { blockedIn, DRAINS, includesTarget, isOfNodes, START } from "../expectat
 import { type ModelledState, subjectsToMeasure } from "../experiment.ts";
 import { type ManifestChange, mergeChanges, possibleChanges } from "../fix/changes.ts";
 import { startupAsIncident } from "../fix/needs.ts";
-import { type FixSearchInput, HELPFUL_SHARE, startChanged } from "../fix/search.ts";
+import { HELPFUL_SHARE, startChanged } from "../fix/search.ts";
 import { type ServedWorkload, servedWorkloads } from "../fix/unit.ts";
 import { type Incident, type IncidentTarget, targetsOf } from "../incidents.ts";
-import { runWorstCase } from "../index.ts";
+import { type Check, runWorstCase } from "../index.ts";
+import { type CheckManifests, objectsIn } from "../input/types.ts";
 import type { MeasuredSubjects } from "../meter.ts";
 import { OF_ONE_NODE, packed } from "../placement.ts";
 import { parseDisplayName, type RemedyOutcome, type RemedyTest } from "../report/draft.ts";
@@ -29,7 +30,6 @@ import { release } from "../scripts/nodes.ts";
 import type { Trial } from "../trial.ts";
 import { subjectName, subjectOf } from "../worst.ts";
 
-type Checked = Pick<FixSearchInput, "manifests" | "nodes" | "calm" | "incidents" | "results" | "tell">;
 type Outcomes = ReadonlyMap<RemedyTest, RemedyOutcome>;
 
 /** A cluster in its steady state, with what is measured in it. */
@@ -40,12 +40,12 @@ interface MeasuredCluster {
 }
 
 export class AdviceSimulator {
-  readonly #checked: Checked;
+  readonly #checked: Check;
   readonly #workloads: readonly ServedWorkload[];
   /** The changes that have helped in their tests, by the display name of the workload. */
   readonly helpfulChanges = new Map<string, readonly ManifestChange[]>();
 
-  constructor(checked: Checked, workloads: readonly ServedWorkload[]) {
+  constructor(checked: Check, workloads: readonly ServedWorkload[]) {
     this.#checked = checked;
     this.#workloads = workloads;
   }
@@ -61,11 +61,9 @@ export class AdviceSimulator {
       const own = patchable.filter(({ workload }) => workload === name);
       if (own.length < patchable.length) for (const entry of this.#withChanges(own, changes)) outcomes.set(...entry);
     }
+    const helpful = this.helpfulChanges;
     for (const test of patchable.filter((one) => outcomes.get(one)?.outcome === "helps"))
-      this.helpfulChanges.set(
-        test.workload,
-        mergeChanges(this.helpfulChanges.get(test.workload) ?? [], changes.get(test)!),
-      );
+      helpful.set(test.workload, mergeChanges(helpful.get(test.workload) ?? [], changes.get(test)!));
     const releasing = tests.filter((test) => test.changes === "release-nodes");
     const { calm, manifests } = this.#checked;
     return releasing.length === 0
@@ -88,7 +86,7 @@ export class AdviceSimulator {
   #changesFor({ workload, changes: kinds, incident, problem }: RemedyTest): readonly ManifestChange[] {
     const unit = this.#workloads.find(({ object }) => displayNameOf(object) === workload);
     if (unit === undefined || kinds === "release-nodes") return [];
-    const objects = this.#checked.manifests.objects.map(({ object }) => object);
+    const objects = objectsIn(this.#checked.manifests);
     const needs =
       problem.kind === "blocked" ? [{ subject: problem.by, incident, figure: "blocked", aim: 0 } as const] : [];
     // A budget that blocks a drain has to fit the pods that there are.
@@ -134,20 +132,14 @@ export class AdviceSimulator {
     const outcomes = new Map<RemedyTest, RemedyOutcome>();
     for (const [name, group] of Map.groupBy(tests, ({ incident }) => incident)) {
       const incident = this.#checked.incidents.find((one) => one.name === name)!;
-      const targets = targetsOf(
-        incident,
-        cluster.trial,
-        cluster.watched.workloads.map((one) => one.name),
-      );
+      const targets = targetsOf(incident, cluster.trial, cluster.watched.workloads);
       const choices = new Map(group.map((test) => [test, worstTargets(test, targets, cluster.trial)]));
       for (let open = group.filter((test) => choices.get(test)!.length > 0); open.length > 0;) {
         const servedBy = (target: IncidentTarget) => open.filter((test) => choices.get(test)!.includes(target));
         const target = targets.toSorted((a, b) => servedBy(b).length - servedBy(a).length)[0]!;
-        const result = this.#run(
-          open[0]!.changes === "release-nodes" ? withRelease(incident) : incident,
-          target,
-          cluster,
-        );
+        const repeated = open[0]!.changes === "release-nodes" ? withRelease(incident) : incident;
+        this.#checked.tell(`advice: ${name}`, target.name);
+        const result = runWorstCase(cluster.trial, repeated, target, cluster.watched);
         for (const test of servedBy(target)) outcomes.set(test, this.#judge(test, result, cluster));
         open = open.filter((test) => !outcomes.has(test));
       }
@@ -163,25 +155,17 @@ export class AdviceSimulator {
     );
     if (incident === undefined || moved.length === 0) return new Map();
     const home = podsOf(cluster.trial, moved[0]!.name)[0]!.spec.nodeName!;
-    const trial = packed(cluster.trial, moved, [home], cluster.watched.application!);
+    const trial = packed(cluster.trial, moved, [home], cluster.watched.application);
     const named = tests.map((test) => ({ ...test, incident: incident.name }));
     const outcomes = this.#rerun(named, { ...cluster, trial });
     return new Map(named.flatMap((test, i) => (outcomes.has(test) ? [[tests[i]!, outcomes.get(test)!] as const] : [])));
   }
 
-  #run(incident: Incident, target: IncidentTarget, { trial, watched }: MeasuredCluster): IncidentResult {
-    this.#checked.tell(`advice: ${incident.name}`, target.name);
-    return runWorstCase(trial, incident, target, watched);
-  }
-
   #judge(test: RemedyTest, result: IncidentResult, { workloads }: MeasuredCluster): RemedyOutcome {
     if (result.cutShortBecause !== undefined) return { outcome: "not-simulated" };
     const { workload, problem, incident } = test;
-    const {
-      subjects,
-      dependencies = [],
-      possibleDependencies = [],
-    } = workloads.find(({ object }) => displayNameOf(object) === workload)!;
+    const unit = workloads.find(({ object }) => displayNameOf(object) === workload)!;
+    const { subjects, dependencies = [], possibleDependencies = [] } = unit;
     const before = this.#checked.results.filter((one) => one.incident === incident);
     const wasBlocking = (name: string) => before.some((one) => blockedIn(one).some(({ by }) => by === name));
     const blocked = blockedIn(result).find(({ by }) =>
@@ -221,9 +205,8 @@ export class AdviceSimulator {
 /** The number of workloads whose advice is tried again without that of the others. Each attempt starts a cluster. */
 const RETRIES_MAX = 2;
 
-function measuredClusterOf(calm: ModelledState, manifests: Checked["manifests"]): MeasuredCluster {
-  const objects = manifests.objects.map(({ object }) => object);
-  const workloads = servedWorkloads(objects, manifests.statements ?? []);
+function measuredClusterOf(calm: ModelledState, manifests: CheckManifests): MeasuredCluster {
+  const workloads = servedWorkloads(objectsIn(manifests), manifests.statements);
   return { trial: calm.trial, watched: subjectsToMeasure(calm, manifests), workloads };
 }
 

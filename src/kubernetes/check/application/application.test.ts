@@ -28,8 +28,7 @@ const MOUNTED = [
 
 /** The program of the first object. */
 function programIn(objects: readonly object[], statements: readonly Statement[] = []): Program {
-  const read = objects.map((object) => ({ object: object as KubeObject, file: "app.yaml", line: 1 }));
-  return [...applicationOf({ objects: read, statements }).programs.values()][0]!;
+  return [...applicationOf(objects as readonly KubeObject[], statements).programs.values()][0]!;
 }
 
 const env = (name: string, value: string) => ({ env: [{ name, value }] });
@@ -212,7 +211,7 @@ test("a stated start goes to the container behind the Service, or else to a slow
 
 test("a program that is down together with its database has both as causes", () => {
   const objects = [workload("web", env("X", "db:5432")), service("web", 80), ...PEERS];
-  const application = applicationOf({ objects: objects.map((object) => ({ object, file: "", line: 1 })) });
+  const application = applicationOf(objects);
   const paths = new RequestPaths(
     [...application.providers.values()].map((one) => one.service),
     application,

@@ -14,8 +14,7 @@ function app(name: string, container: object = {}, pod: object = {}) {
 
 function programOf(container: object, pod: object = {}, others: readonly object[] = []) {
   const all = [...app("web", container, pod), ...app("temporal"), ...app("postgres"), ...others];
-  const objects = all.map((object) => ({ object: object as KubeObject, file: "", line: 0 }));
-  return applicationOf({ objects }).programs.get("Deployment shop/web")!;
+  return applicationOf(all as readonly KubeObject[]).programs.get("Deployment shop/web")!;
 }
 
 describe("an init container", () => {

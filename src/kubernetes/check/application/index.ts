@@ -1,5 +1,6 @@
-import type { KubeObject } from "../../../../models/machinery/kinds/index.ts";
-import { hasBackends } from "../../cluster/driver/ingress.ts";
+import type { KubeObject, Service } from "../../../../models/machinery/kinds/index.ts";
+import { sumBy } from "../../../engine/simulator/collections.ts";
+import { hasBackends, isExternal, resolveAlias } from "../../cluster/driver/ingress.ts";
 import { displayNameOf } from "../../cluster/driver/names.ts";
 import { SERVING_KINDS } from "../../cluster/driver/workloads.ts";
 import { declaringContainerOf, inferContainer, startingContainerOf, targetPortsOf } from "./guesses/containers.ts";
@@ -7,21 +8,11 @@ import { inferNeeds } from "./guesses/dependencies.ts";
 import { inferEndpointDelay } from "./guesses/endpoint-delay.ts";
 import { hiddenNeedsAmong } from "./guesses/hidden-needs.ts";
 import { inferQuorum, inferScalable, inferSingle, podCountOf, quorumOf } from "./guesses/replication.ts";
+import { clientPortsOf, isForMetrics } from "./guesses/service-roles.ts";
 import { type Configured, settingsOf } from "./guesses/settings.ts";
 import { inferPreStop, inferShutdown, inferStart } from "./guesses/timing.ts";
-import { hostsIn } from "./providers.ts";
-import { containersOf, fieldOfContainer, serviceKey } from "./selection.ts";
-import type {
-  Application,
-  DescribedManifests,
-  Duration,
-  Fact,
-  Program,
-  Provider,
-  Quorum,
-  Stated,
-  Statement,
-} from "./types.ts";
+import { containersOf, fieldOfContainer, selects, serviceKey } from "./selection.ts";
+import type { Application, Duration, Fact, Program, Provider, Quorum, Stated, Statement } from "./types.ts";
 
 export type * from "./types.ts";
 
@@ -29,14 +20,10 @@ export type * from "./types.ts";
  * Infers facts about the programs behind the manifests that Kubernetes does not know. A statement in `seatrial.expect`
  * overrides the corresponding guess.
  */
-export function applicationOf({
-  objects: read,
-  statements = [],
-}: Pick<DescribedManifests, "objects" | "statements">): Application {
-  const objects = read.map(({ object }) => object);
+export function applicationOf(objects: readonly KubeObject[], statements: readonly Statement[] = []): Application {
   const workloads = objects.filter(({ kind }) => SERVING_KINDS.includes(kind));
   const statedAbout = (object: KubeObject) => statementsAbout(object, statements);
-  const hosts = hostsIn(objects, workloads, statedAbout);
+  const hosts = hostsIn(objects, workloads, statements);
   const providers = new Map(
     [...hosts].filter(([key, one]) => one.workloads.length > 0 && key === serviceKey(one.service)),
   );
@@ -67,11 +54,7 @@ export function withoutNeeds(application: Application): Application {
  */
 export function withPodCounts(application: Application, countPods: (workload: string) => number): Application {
   const counted = ({ workloads, majority, isFixed }: Quorum) =>
-    quorumOf(
-      workloads,
-      workloads.reduce((sum, one) => sum + countPods(one), 0),
-      isFixed && majority,
-    );
+    quorumOf(workloads, sumBy(workloads, countPods), isFixed && majority);
   const programs = [...application.programs].map(([name, program]): [string, Program] => {
     const { quorum } = program;
     return [name, quorum === null ? program : { ...program, quorum: { ...quorum, value: counted(quorum.value) } }];
@@ -114,19 +97,7 @@ function programOf(
   const start = stated("start");
   const votes = stated("quorum");
   const isSingle = stated("single");
-  const quorum =
-    votes === null
-      ? inferQuorum(object, containers, objects)
-      : votes.value === false
-        ? null
-        : {
-            ...votes,
-            value: quorumOf(
-              [displayNameOf(object)],
-              podCountOf(object, objects),
-              votes.value === true ? undefined : votes.value,
-            ),
-          };
+  const quorum = votes === null ? inferQuorum(object, containers, objects) : statedQuorum(votes, object, objects);
   const single =
     isSingle === null
       ? inferSingle(object, containers, objects)
@@ -166,6 +137,44 @@ function withStatedNeeds(program: Program, hosts: ReadonlyMap<string, Provider>,
   return { ...program, needs: needs.value.map((key) => ({ ...needs, value: [targetOf(key)] })), mentions: [] };
 }
 
+function statedQuorum(votes: Fact<number | boolean>, object: KubeObject, objects: readonly KubeObject[]) {
+  if (votes.value === false) return null;
+  const majority = votes.value === true ? undefined : votes.value;
+  return { ...votes, value: quorumOf([displayNameOf(object)], podCountOf(object, objects), majority) };
+}
+
 function ofContainer(fact: Fact<number> | null, container: string): Fact<Duration> | null {
   return fact === null ? null : { ...fact, value: { container, seconds: fact.value } };
+}
+
+/** Returns the provider for the name of each Service that leads to pods in the cluster, even if there are none. */
+function hostsIn(
+  objects: readonly KubeObject[],
+  workloads: readonly KubeObject[],
+  statements: readonly Statement[],
+): ReadonlyMap<string, Provider> {
+  const services = objects.filter((object): object is Service => object.kind === "Service");
+  const providers = new Map(services.map((service) => [service, providerOf(service, workloads, statements)]));
+  return new Map(
+    services.flatMap((service) => {
+      const target = resolveAlias(service, services);
+      return isExternal(target) ? [] : [[serviceKey(service), providers.get(target)!]];
+    }),
+  );
+}
+
+function providerOf(service: Service, workloads: readonly KubeObject[], statements: readonly Statement[]): Provider {
+  const stated = statementsAbout(service, statements);
+  const ports = stated("ports")?.value;
+  return {
+    service,
+    workloads: workloads.filter((workload) => selects(service, workload)),
+    clientPorts:
+      ports === undefined
+        ? clientPortsOf(service)
+        : (service.spec.ports ?? []).filter(({ name = "", port }) => ports.includes(port) || ports.includes(name)),
+    isForMetrics: ports === undefined ? isForMetrics(service) : ports.length === 0,
+    arePortsStated: ports !== undefined,
+    isOptional: stated("optional"),
+  };
 }

@@ -43,16 +43,12 @@ export class RequestPaths {
    *   left out, and keeps a limit from holding
    * @param countsWeak whether the dependencies count that are only weak guesses, or only the likely ones among them
    */
-  constructor(
-    entryPoints: readonly EntryPoint[],
-    application: Application | undefined,
-    countsWeak: boolean | "likely" = true,
-  ) {
+  constructor(entryPoints: readonly EntryPoint[], application: Application, countsWeak: boolean | "likely" = true) {
     const indexes = new Map(entryPoints.flatMap((one, i) => (hasBackends(one) ? [] : [[serviceKey(one), i] as const])));
     this.#paths = entryPoints.map((entryPoint) => {
-      const providers = application === undefined ? [] : providersBehind(entryPoint, application);
+      const providers = providersBehind(entryPoint, application);
       const served = providers.flatMap((provider) =>
-        provider.workloads.map((one) => ({ provider, program: application!.programs.get(displayNameOf(one))! })),
+        provider.workloads.map((one) => ({ provider, program: application.programs.get(displayNameOf(one))! })),
       );
       const working = served.flatMap(({ provider, program }) =>
         appliesTo(provider, program.quorum) ? program.object : [],
@@ -62,7 +58,7 @@ export class RequestPaths {
         .filter(({ isWeak, isLikely }) => !isWeak || (countsWeak === "likely" ? isLikely : countsWeak))
         .map(({ value }) => ({
           choices: value.flatMap((key) => indexes.get(key) ?? []),
-          failsOver: value.length > 1 || application?.providers.get(value[0]!)?.service.spec.clusterIP === "None",
+          failsOver: value.length > 1 || application.providers.get(value[0]!)?.service.spec.clusterIP === "None",
         }));
       return {
         workloads: providers.flatMap(({ workloads }) => workloads),

@@ -1,5 +1,4 @@
 import type { KubeObject, Service } from "../../../../models/machinery/kinds/index.ts";
-import type { Manifests } from "../../cluster/manifests/index.ts";
 
 /** An inferred or stated fact about a program that Kubernetes does not know, with the evidence for it. */
 export interface Fact<T> {
@@ -136,8 +135,6 @@ export type FactKey = Exclude<keyof StatedValues, "harmless">;
 
 export type Stated = <Key extends keyof StatedValues>(key: Key) => Fact<StatedValues[Key]> | null;
 
-export type StatedAbout = (object: KubeObject) => Stated;
-
 export interface Statement<Key extends keyof StatedValues = keyof StatedValues> {
   /**
    * The display name of the object that the statement is about, or `*` for all objects that have no statement of their
@@ -148,9 +145,4 @@ export interface Statement<Key extends keyof StatedValues = keyof StatedValues> 
   readonly value: StatedValues[Key];
   /** The file and line of the statement, such as `k8s/seatrial.expect:3`. */
   readonly from: string;
-}
-
-/** Manifests, with what their authors state about the programs. */
-export interface DescribedManifests extends Manifests {
-  readonly statements?: readonly Statement[];
 }

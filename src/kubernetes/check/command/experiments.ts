@@ -3,10 +3,10 @@ import { setImmediate } from "node:timers/promises";
 import { pathToFileURL } from "node:url";
 import { moduleOf, PROJECT_ROOT } from "../../../runner/files/project.ts";
 import { WorkerPool } from "../../../runner/workers/pool.ts";
+import type { ModelledState } from "../experiment.ts";
 import { type ExperimentsTask, type NumberedResult, runUnclaimedExperiments } from "../experiment-tasks.ts";
 import type { Incident } from "../incidents.ts";
-import { type IncidentResult, planExperiments } from "../index.ts";
-import type { SteadyState } from "../steady-state.ts";
+import { type Check, type IncidentResult, planExperiments } from "../index.ts";
 
 /**
  * The minimum number of experiments (runs of one incident on one target) per thread. Fewer are not worth a thread,
@@ -22,10 +22,10 @@ const EXPERIMENTS_PER_THREAD = 12;
  * @param tell is called before each incident that this thread runs
  */
 export async function runExperiments(
-  steady: SteadyState,
+  steady: ModelledState,
   given: Omit<ExperimentsTask, "incidents" | "taken"> & { readonly incidents: readonly Incident[] },
   workers = availableParallelism(),
-  tell: (incident: string, target: string) => void = () => {},
+  tell: Check["tell"],
 ): Promise<readonly IncidentResult[]> {
   const { manifests, nodes, incidents, isFilmed } = given;
   const experiments = planExperiments(steady, manifests, incidents, isFilmed);

@@ -1,19 +1,20 @@
 /** Repeats the incidents with the other reading of each hopeful guess, to find the limits that hold only by a guess. */
 import { displayName, displayNameOf } from "../../cluster/driver/names.ts";
 import { type Doubt, doubtsAbout } from "../application/guesses/doubts.ts";
-import { type Application, applicationOf, type DescribedManifests, type Statement } from "../application/index.ts";
+import { type Application, applicationOf, type Statement } from "../application/index.ts";
 import { lineOfStatement } from "../application/statements.ts";
 import { stating } from "../claims.ts";
 import { START } from "../expectations.ts";
 import type { ModelledState } from "../experiment.ts";
 import type { Incident } from "../incidents.ts";
-import { applyManifests, planExperiments, withApplication } from "../index.ts";
+import { type AssessedCheck, applyManifests, planExperiments, withApplication } from "../index.ts";
+import { type CheckManifests, objectsIn } from "../input/types.ts";
 import { type ExceededLimit, limitsExceededIn, limitsFor } from "../problems.ts";
 import type { Condition } from "../report/gate.ts";
+import { runningIn } from "../steady-state.ts";
 import { subjectOf } from "../worst.ts";
 import { runExperiments } from "./experiments.ts";
-import { exceededInWords, type LimitedCheck } from "./limited-check.ts";
-import { placementConditions } from "./worst-placement.ts";
+import { exceededInWords, type LimitedCheck, placementConditions } from "./worst-placement.ts";
 
 /** A limit that the other readings exceed, with the target of its incident. */
 interface Breach extends ExceededLimit {
@@ -30,7 +31,7 @@ interface Blame {
 
 /** The manifests with some further statements, and the steady state that they give. */
 interface Reading {
-  readonly manifests: DescribedManifests;
+  readonly manifests: CheckManifests;
   readonly steady: ModelledState;
 }
 
@@ -47,19 +48,14 @@ interface Assumptions {
   readonly confirmed: Application;
 }
 
-/**
- * Tests whether the limits also hold under other assumptions. Without limits, it runs nothing.
- *
- * @param limited the measured services and workloads that have a limit
- */
-export async function tryOtherAssumptions(
-  given: Omit<LimitedCheck, "subjects">,
-  limited: readonly string[],
-): Promise<Assumptions> {
+/** Tests whether the limits also hold under other assumptions. Without limits, it runs nothing. */
+export async function tryOtherAssumptions(given: AssessedCheck, workers: number | undefined): Promise<Assumptions> {
+  const { limited } = given;
   const names = limited.map(subjectOf);
   const check: LimitedCheck = {
     ...given,
-    subjects: given.manifests.objects.map(({ object }) => object).filter((one) => names.includes(displayNameOf(one))),
+    workers,
+    subjects: objectsIn(given.manifests).filter((one) => names.includes(displayNameOf(one))),
     incidents: given.incidents.filter(({ name }) =>
       limited.some((one) => limitsFor(given.expectations, one, name).length > 0),
     ),
@@ -80,7 +76,7 @@ export async function tryOtherAssumptions(
     };
   });
   const ofPlacements = placementConditions({ ...check, calm: confirmed }, doubted);
-  return { conditions: [...ofPlacements, ...ofGuesses], confirmed: confirmed.application! };
+  return { conditions: [...ofPlacements, ...ofGuesses], confirmed: confirmed.application };
 }
 
 /**
@@ -94,8 +90,8 @@ async function doubtsToState(check: LimitedCheck) {
   for (;;) {
     const answers = [...blamed.keys()].map((doubt) => statementOf(doubt, doubt.assumed));
     const manifests = withStatements(check.manifests, answers);
-    const confirmed = answers.length === 0 ? check.calm : withApplication(check.calm, applicationOf(manifests));
-    const doubts = doubtsAbout(check.subjects, confirmed.application!).filter(
+    const confirmed = answers.length === 0 ? check.calm : restated(check.calm, manifests);
+    const doubts = doubtsAbout(check.subjects, confirmed.application).filter(
       ({ subject, key }) => !answers.some((one) => one.subject === subject && one.key === key),
     );
     const answered = { ...check, manifests };
@@ -123,21 +119,20 @@ function statementOf({ subject, key }: Doubt, value: Statement["value"]): Statem
   return { subject, key, value, from: "another reading" };
 }
 
-function withStatements(manifests: DescribedManifests, statements: readonly Statement[]): DescribedManifests {
+function withStatements(manifests: CheckManifests, statements: readonly Statement[]): CheckManifests {
   return { ...manifests, statements: [...statements, ...(manifests.statements ?? [])] };
+}
+
+function restated(steady: ModelledState, manifests: CheckManifests): ModelledState {
+  return withApplication(steady, applicationOf(objectsIn(manifests), manifests.statements));
 }
 
 /** Returns the manifests and their steady state as they are if the other readings are true. */
 function readWith({ manifests: given, calm, nodes }: LimitedCheck, doubts: readonly Doubt[]): Reading {
-  const manifests = withStatements(
-    given,
-    doubts.map((doubt) => statementOf(doubt, doubt.other)),
-  );
+  const others = doubts.map((doubt) => statementOf(doubt, doubt.other));
+  const manifests = withStatements(given, others);
   const isSame = doubts.every(({ key }) => OF_THE_METER.includes(key));
-  return {
-    manifests,
-    steady: isSame ? withApplication(calm, applicationOf(manifests)) : applyManifests(manifests, nodes),
-  };
+  return { manifests, steady: isSame ? restated(calm, manifests) : applyManifests(manifests, nodes) };
 }
 
 async function breachesIn(
@@ -146,8 +141,8 @@ async function breachesIn(
   { calm, nodes, workers, expectations, baseline, tell }: LimitedCheck,
 ): Promise<readonly Breach[]> {
   // A workload that does not start has no figures, so no incident would show that it exceeds a limit.
-  const running = calm.loaded.filter(({ state }) => state === "running").map(displayName);
-  const idle = steady.loaded.filter((one) => one.state !== "running" && running.includes(displayName(one)));
+  const running = runningIn(calm.loaded);
+  const idle = steady.loaded.filter((one) => one.state !== "running" && running.has(displayName(one)));
   if (idle.length > 0)
     return idle.map((one) => {
       const subject = displayName(one);

@@ -9,16 +9,20 @@ import { dismissing } from "../claims.ts";
 import { includesIncident, isOfNodes } from "../expectations.ts";
 import { type ModelledState, subjectsToMeasure } from "../experiment.ts";
 import { type Incident, type IncidentTarget, targetsOf } from "../incidents.ts";
-import { runWorstCase } from "../index.ts";
-import type { MeasuredSubjects } from "../meter.ts";
+import { type AssessedCheck, runWorstCase } from "../index.ts";
+import type { MeasuredWorkload } from "../meter.ts";
 import { DOMAINS, type Domain, domainAround, isForcedApart, packed, spreadAdvice } from "../placement.ts";
 import { type ExceededLimit, limitsExceededIn } from "../problems.ts";
 import { isKnownTo } from "../report/findings.ts";
 import type { Condition } from "../report/gate.ts";
 import type { Trial } from "../trial.ts";
-import { exceededInWords, type LimitedCheck } from "./limited-check.ts";
 
-type Workload = MeasuredSubjects["workloads"][number];
+/** A check whose figures keep their limits. `incidents` has only those in which some subject has a limit. */
+export interface LimitedCheck extends AssessedCheck {
+  /** The measured Services, Ingresses, routes and workloads that have a limit. */
+  readonly subjects: readonly KubeObject[];
+  readonly workers: number | undefined;
+}
 
 /** What keeps the worst placement of a workload from passing: a limit, or the lack of a complete run. */
 type Objection = ExceededLimit | "unmeasured";
@@ -45,8 +49,8 @@ export function placementConditions(check: LimitedCheck, doubted: readonly Model
   });
 }
 
-function conditionOf({ name }: Workload, objection: Objection, { check, steady, domain }: Setting): Condition {
-  const { programs } = scopeOf(check.subjects, check.calm.application!, "measured");
+function conditionOf({ name }: MeasuredWorkload, objection: Objection, { check, steady, domain }: Setting): Condition {
+  const { programs } = scopeOf(check.subjects, check.calm.application, "measured");
   const subject = displayName(name);
   const premise = `the pods of ${subject} share a ${domain.name}${steady === check.calm ? "" : ", and the guesses about the programs are wrong"}`;
   const problem =
@@ -63,9 +67,9 @@ function conditionOf({ name }: Workload, objection: Objection, { check, steady, 
 }
 
 /** Returns the workloads behind the limits whose pods may share a domain, unless the user has accepted that. */
-function movableIn(check: LimitedCheck, domain: Domain): readonly Workload[] {
+function movableIn(check: LimitedCheck, domain: Domain): readonly MeasuredWorkload[] {
   const { calm, manifests, subjects, findings, baseline } = check;
-  const { programs } = scopeOf(subjects, calm.application!, "named");
+  const { programs } = scopeOf(subjects, calm.application, "named");
   const placed = calm.placed.map(displayName);
   // A workload that may share a node gets no finding about zones.
   const rules = ["may-share-a-node", domain.rule];
@@ -88,12 +92,16 @@ interface Setting {
 }
 
 /** Moves the workloads into one domain, together if they fit and otherwise one by one, and runs the incidents there. */
-function objectionsTo(workloads: readonly Workload[], setting: Setting): ReadonlyMap<Workload, Objection> {
+function objectionsTo(
+  workloads: readonly MeasuredWorkload[],
+  setting: Setting,
+): ReadonlyMap<MeasuredWorkload, Objection> {
   if (workloads.length === 0) return new Map();
   const { check, steady, domain } = setting;
   const home = domainAround(steady.trial, workloads[0]!, domain);
-  const trial = packed(steady.trial, workloads, home.nodes, steady.application!);
-  const atHome = ({ name }: Workload) => podsOf(trial, name).filter(({ spec }) => home.nodes.includes(spec.nodeName!));
+  const trial = packed(steady.trial, workloads, home.nodes, steady.application);
+  const atHome = ({ name }: MeasuredWorkload) =>
+    podsOf(trial, name).filter(({ spec }) => home.nodes.includes(spec.nodeName!));
   const gathered = workloads.filter((one) => atHome(one).length > mostInOneDomain(steady.trial, one, domain));
   const found = gathered.length === 0 ? new Map() : firstObjections(gathered, trial, home, setting);
   // The others are tried again without the objected ones, as they will be once the user has answered.
@@ -105,7 +113,7 @@ function objectionsTo(workloads: readonly Workload[], setting: Setting): Readonl
   return new Map(unexplained.map((one) => [one, "unmeasured"]));
 }
 
-function mostInOneDomain(trial: Trial, { name }: Workload, domain: Domain): number {
+function mostInOneDomain(trial: Trial, { name }: MeasuredWorkload, domain: Domain): number {
   const domains = new Map(trial.nodes.map((node) => [node.metadata.name, domain.of(node)]));
   const groups = Map.groupBy(podsOf(trial, name), ({ spec }) => domains.get(spec.nodeName!));
   return Math.max(0, ...[...groups.values()].map((pods) => pods.length));
@@ -123,18 +131,18 @@ function isKeptFromSharing(object: KubeObject, domain: Domain, { nodes }: Limite
 
 /** Runs the incidents that hit `home` until one exceeds a limit, and returns the gathered workloads at fault. */
 function firstObjections(
-  gathered: readonly Workload[],
+  gathered: readonly MeasuredWorkload[],
   trial: Trial,
   home: IncidentTarget,
   { check, steady, incidents }: Setting,
-): ReadonlyMap<Workload, Objection> {
+): ReadonlyMap<MeasuredWorkload, Objection> {
   const watched = subjectsToMeasure(steady, check.manifests);
-  const names = watched.workloads.map(({ name }) => name);
+
   const hitsHome = (target: IncidentTarget) =>
     target.nodes.some((node) => home.nodes.includes(node)) ||
     (target.parts ?? [target]).some(({ equal }) => equal.includes(home.name));
   for (const incident of incidents)
-    for (const target of targetsOf(incident, trial, names).filter(hitsHome)) {
+    for (const target of targetsOf(incident, trial, watched.workloads).filter(hitsHome)) {
       check.tell(`${incident.name}, in the worst placement`, target.name);
       const run = runWorstCase(trial, incident, target, watched);
       const limits = limitsExceededIn(run, check.expectations, check.baseline).toSorted(
@@ -149,4 +157,9 @@ function firstObjections(
         return new Map(gathered.map((one) => [one, limits[0] ?? "unmeasured"]));
     }
   return new Map();
+}
+
+/** @param premise the assumption under which the limit is exceeded, as a clause that follows "if" */
+export function exceededInWords(premise: string, { subject, incident, text }: ExceededLimit): string {
+  return `If ${premise}, ${subject} exceeds its limit in ${incident}: ${text}.`;
 }

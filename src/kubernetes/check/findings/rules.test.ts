@@ -203,7 +203,7 @@ test.each([
 
 function findingsIn(given: readonly object[]) {
   const objects = given as readonly KubeObject[];
-  const application = applicationOf({ objects: objects.map((one) => ({ object: one, file: "", line: 1 })) });
+  const application = applicationOf(objects);
   return RULES.flatMap((rule) => rule({ ...contextOf(objects), application }));
 }
 

@@ -2,13 +2,13 @@ import type { KubeObject, Node } from "../../../../models/machinery/kinds/index.
 import { displayName, displayNameOf, type ObjectName } from "../../cluster/driver/names.ts";
 import { SERVING_KINDS } from "../../cluster/driver/workloads.ts";
 import type { Manifests } from "../../cluster/manifests/index.ts";
-import type { DescribedManifests } from "../application/index.ts";
 import { type Expectation, includesIncident } from "../expectations.ts";
-import { subjectsToMeasure } from "../experiment.ts";
+import { type ModelledState, subjectsToMeasure } from "../experiment.ts";
 import { type Incident, targetsOf } from "../incidents.ts";
-import { applyManifests, runWorstCase } from "../index.ts";
+import { applyManifests, type Check, runWorstCase } from "../index.ts";
+import { objectsIn } from "../input/types.ts";
 import type { IncidentResult } from "../result.ts";
-import type { SteadyState } from "../steady-state.ts";
+import { runningIn, type SteadyState } from "../steady-state.ts";
 import { subjectName } from "../worst.ts";
 import { addressesShortfall, candidateChanges, type ManifestChange, mergeChanges } from "./changes.ts";
 import {
@@ -45,14 +45,7 @@ export interface FixSearchResult {
   readonly wasCut: boolean;
 }
 
-export interface FixSearchInput {
-  readonly manifests: DescribedManifests;
-  /** The nodes from `--nodes`. If empty, the nodes of the steady state are used. */
-  readonly nodes: readonly Node[];
-  readonly calm: SteadyState;
-  readonly incidents: readonly Incident[];
-  readonly results: readonly IncidentResult[];
-  readonly expectations: readonly Expectation[];
+export interface FixSearchInput extends Check {
   /**
    * The changes that the report advises, by the display name of the workload. Without expectations, the fix includes
    * them all. With expectations, it has only what they require.
@@ -63,12 +56,11 @@ export interface FixSearchInput {
    * to verify a fix.
    */
   readonly tryAll: (
-    calm: SteadyState,
+    calm: ModelledState,
     manifests: Manifests,
     nodes: readonly Node[],
   ) => Promise<readonly IncidentResult[]>;
   readonly isTimeUp: () => boolean;
-  readonly tell: (what: string, target: string) => void;
 }
 
 /**
@@ -83,11 +75,11 @@ type Selection = ReadonlyMap<FixTarget, readonly ManifestChange[]>;
  */
 export async function searchForFix(given: FixSearchInput): Promise<FixSearchResult> {
   const experiments = new FixExperiments(given);
-  const objects = given.manifests.objects.map(({ object }) => object);
+  const objects = objectsIn(given.manifests);
   const results = [startupAsIncident(given.calm), ...given.results];
   const advisedFor = ({ object }: ServedWorkload) =>
     (given.expectations.length === 0 ? given.advised?.get(displayNameOf(object)) : undefined) ?? [];
-  const units: readonly FixTarget[] = servedWorkloads(objects, given.manifests.statements ?? [])
+  const units: readonly FixTarget[] = servedWorkloads(objects, given.manifests.statements)
     .map((unit) => ({
       ...unit,
       needs: shortfallsOf(unit, results, given.expectations).filter((need) => experiments.isForSearch(need)),
@@ -187,15 +179,13 @@ function lossAt({ needs }: FixTarget, levels: readonly number[]): number {
  */
 const BY_LENGTH = ["pod-killed", "node-drained", "rollout", "rollout-broken", "node-restarted", "nodes-upgraded"];
 
-type Cluster = Pick<FixSearchInput, "manifests" | "nodes" | "calm">;
-
 /** Returns the nodes for changed manifests: the same each time, however large the changes would have the cluster. */
-function nodesOf({ nodes, calm }: Cluster): readonly Node[] {
+function nodesOf({ nodes, calm }: Check): readonly Node[] {
   return nodes.length > 0 ? nodes : calm.trial.nodes;
 }
 
 /** Applies changes to a copy of the manifests, and brings that copy to its steady state. */
-export function startChanged(given: Cluster, changes: readonly ManifestChange[]) {
+export function startChanged(given: Check, changes: readonly ManifestChange[]) {
   const manifests = applyChanges(given.manifests, changes);
   return { manifests, calm: applyManifests(manifests, nodesOf(given)) };
 }
@@ -209,7 +199,6 @@ class FixExperiments {
    * none.
    */
   readonly #later: string;
-  readonly #nodes: readonly Node[];
 
   constructor(given: FixSearchInput) {
     this.#given = given;
@@ -219,7 +208,6 @@ class FixExperiments {
     this.#incidents = given.incidents
       .filter(({ name }) => name !== this.#later)
       .toSorted((one, other) => rank(one) - rank(other));
-    this.#nodes = nodesOf(given);
   }
 
   isForSearch({ incident }: Shortfall): boolean {
@@ -316,7 +304,7 @@ class FixExperiments {
     const run = async (changes: Selection) => {
       const { calm, manifests } = this.#start(changes);
       const touched = { ...manifests, objects: objectsOf(manifests, units, causes) };
-      return [startupAsIncident(calm), ...(await this.#given.tryAll(calm, touched, this.#nodes))];
+      return [startupAsIncident(calm), ...(await this.#given.tryAll(calm, touched, nodesOf(this.#given)))];
     };
     let incidents = units.length === 0 ? [] : await run(smallest);
     const isMissing = (unit: FixTarget) =>
@@ -345,22 +333,20 @@ class FixExperiments {
     return startChanged(this.#given, [...selection.values()].flat());
   }
 
-  readonly #tell = (incident: string, target: string): void => this.#given.tell(`--fix: ${incident}`, target);
-
   /**
    * Runs one incident on every target that affects the given workloads. The timing of node heartbeats is varied only in
    * the final verification.
    */
   *#experiments(
-    calm: SteadyState,
+    calm: ModelledState,
     manifests: Manifests,
     units: readonly FixTarget[],
     incident: Incident,
   ): Generator<IncidentResult> {
     const watched = subjectsToMeasure(calm, { objects: objectsOf(manifests, units) });
-    const names = watched.workloads.map(({ name }) => name);
-    for (const target of targetsOf(incident, calm.trial, names)) {
-      this.#tell(incident.name, target.name);
+
+    for (const target of targetsOf(incident, calm.trial, watched.workloads)) {
+      this.#given.tell(`--fix: ${incident.name}`, target.name);
       yield runWorstCase(calm.trial, incident, target, watched, { phasesMs: [0] });
     }
   }
@@ -420,5 +406,5 @@ function isWorse(need: Shortfall, value: number, levels: readonly number[], { ne
 }
 
 function isRunning({ loaded }: SteadyState, { object }: FixTarget): boolean {
-  return loaded.some((one) => one.state === "running" && displayName(one) === displayNameOf(object));
+  return runningIn(loaded).has(displayNameOf(object));
 }

@@ -66,12 +66,9 @@ const MARGIN_SECONDS = 3;
 
 export function servedWorkloads(
   objects: readonly KubeObject[],
-  statements: readonly Statement[],
+  statements: readonly Statement[] = [],
 ): readonly ServedWorkload[] {
-  const application = applicationOf({
-    objects: objects.map((object) => ({ object, file: "", line: 0 })),
-    statements,
-  });
+  const application = applicationOf(objects, statements);
   const { programs, endpointDelays } = application;
   const budgets = objects.filter((one): one is PodDisruptionBudget => one.kind === "PodDisruptionBudget");
   const allServices = objects.filter((one): one is Service => one.kind === "Service");

@@ -1,4 +1,4 @@
-import type { KubeObject } from "../../../../models/machinery/kinds/index.ts";
+import type { KubeObject, Node } from "../../../../models/machinery/kinds/index.ts";
 import { isPodReady } from "../../../../models/machinery/pods.ts";
 import { displayName, displayNameOf, type ObjectName } from "../../cluster/driver/names.ts";
 import { podsByWorkload } from "../../cluster/driver/workloads.ts";
@@ -17,15 +17,14 @@ const SCHEDULING_MS = 10_000;
 export function validPlacements(
   placements: readonly Placement[],
   workloads: readonly KubeObject[],
-  nodes: readonly string[],
+  nodes: readonly Node[],
 ): readonly Placement[] {
   const byName = new Map(workloads.map((object) => [displayNameOf(object), object]));
   return placements.flatMap((placement) => {
     const object = byName.get(displayName(placement.workload));
     if (object === undefined) return [];
-    return [
-      { ...placement, nodes: placement.nodes.filter((node) => nodes.includes(node)).slice(0, desiredPodCount(object)) },
-    ];
+    const existing = placement.nodes.filter((node) => nodes.some(({ metadata }) => metadata.name === node));
+    return { ...placement, nodes: existing.slice(0, desiredPodCount(object)) };
   });
 }
 
@@ -53,10 +52,8 @@ export function placePods(trial: Trial, placements: readonly Placement[], readyM
     const pods = podsByWorkload(trial);
     return workloads.map((workload) => ({ workload, pods: pods.get(displayName(workload)) ?? [] }));
   };
-  for (const group of Map.groupBy(
-    steps.toSorted((a, b) => a.round - b.round),
-    ({ round, node }) => `${round} ${node}`,
-  ).values()) {
+  steps.sort((a, b) => a.round - b.round);
+  for (const group of Map.groupBy(steps, ({ round, node }) => `${round} ${node}`).values()) {
     const { node } = group[0]!;
     const workloads = group.map(({ workload }) => workload);
     const ordered = workloads.filter(({ kind }) => kind === "StatefulSet");

@@ -1,11 +1,14 @@
 import type { KubeObject } from "../../../../models/machinery/kinds/index.ts";
 import type { ObjectName } from "../../cluster/driver/names.ts";
 import type { Manifests } from "../../cluster/manifests/index.ts";
+import type { Statement } from "../application/index.ts";
 import type { Misplaced } from "../findings/context.ts";
 import type { Finding } from "../result.ts";
 
 /** Manifests as `check` applies them. They are plain data, because worker threads get a copy. */
 export interface CheckManifests extends Manifests {
+  /** The facts that their authors state about the programs. */
+  readonly statements?: readonly Statement[];
   readonly leftOut?: readonly LeftOut[];
   readonly placements?: readonly Placement[];
   readonly misplaced?: readonly Misplaced[];
@@ -34,4 +37,8 @@ export interface Placement {
    * places freely.
    */
   readonly templateHash: string;
+}
+
+export function objectsIn({ objects }: Pick<Manifests, "objects">): readonly KubeObject[] {
+  return objects.map(({ object }) => object);
 }

@@ -7,15 +7,10 @@ export const NOT_SIMULATED = "pods-not-simulated";
 export const NO_FIGURES = "no-figures";
 export const PLACEMENT_CUT_SHORT = "placement-cut-short";
 
-export type RatedFinding = Finding & { readonly severity: Severity };
-
-/** The findings with their severity, and one for each object that has pods and was not simulated. */
-export function findingsOf({
-  loaded,
-  findings = [],
-}: Pick<CheckResult, "loaded"> & Partial<Pick<CheckResult, "findings">>): readonly RatedFinding[] {
+/** The findings, and one for each object that has pods and was not simulated. */
+export function findingsOf({ loaded, findings }: Pick<CheckResult, "loaded" | "findings">): readonly Finding[] {
   const unsimulated = loaded.filter(hasUnsimulatedPods).map(
-    ({ kind, namespace, name, reason }): RatedFinding => ({
+    ({ kind, namespace, name, reason }): Finding => ({
       kind,
       namespace,
       name,
@@ -25,11 +20,7 @@ export function findingsOf({
       fix: "add the workload resources, Services and budgets that it creates in a cluster (kubectl get -o yaml) to the input",
     }),
   );
-  return [...findings.map(withSeverity), ...unsimulated];
-}
-
-export function withSeverity(finding: Finding): RatedFinding {
-  return { ...finding, severity: finding.severity ?? "warning" };
+  return [...findings, ...unsimulated];
 }
 
 export function hasUnsimulatedPods({ state, hasPods }: LoadedObject): boolean {
@@ -66,7 +57,7 @@ export function isKnownTo(baseline: Baseline, finding: Finding): boolean {
     baseline.incidents.some(({ workloads }) => workloads.some(wasAlone))
   )
     return true;
-  const rankOf = (one: Finding) => SEVERITIES.indexOf(withSeverity(one).severity);
+  const rankOf = ({ severity = "warning" }: Partial<Finding>) => SEVERITIES.indexOf(severity);
   return baseline.findings.some(
     (one) =>
       one.id === finding.id &&

@@ -5,7 +5,7 @@ import { causeOf } from "../deciding-fields.ts";
 import type { Expectation } from "../expectations.ts";
 import { type ServedWorkload, servedWorkloads } from "../fix/unit.ts";
 import { INCIDENTS } from "../incidents.ts";
-import { limitedIncidents, limitedServices, problemsIn } from "../problems.ts";
+import { limitsInEffect, problemsIn } from "../problems.ts";
 import { renderSteadyState } from "../render.ts";
 import { checkAsJunit, checkAsMarkdown } from "../reports.ts";
 import type { Baseline, CheckResult, Finding, IncidentResult, LoadedObject, ServiceFigures } from "../result.ts";
@@ -56,7 +56,7 @@ const blocking = (incident: string, what: string, by: string): IncidentResult =>
   blocked: [{ operation: what.startsWith("drain") ? "drain" : "rollout", what, by, reason: "because" }],
 });
 
-const SILENT: Finding = { ...named("Service"), id: "no-pods-behind", text: "answers nothing" };
+const SILENT: Finding = { ...named("Service"), id: "no-pods-behind", severity: "warning", text: "answers nothing" };
 const PORT: Finding = { ...named("Service"), id: "port", key: "80", severity: "warning", text: "has another port" };
 const DATABASE: LoadedObject = {
   ...named("Cluster", "db"),
@@ -75,16 +75,11 @@ const limit = (most: number): Expectation[] => [
 function assess(given: Facts, baseline: Baseline | null = null, limits: Expectation[] = [], line = 7): CheckResult {
   const measured = { ...EMPTY_RESULT, loaded: LOADED, ...given };
   const facts = { ...measured, problems: problemsIn(measured, limits, baseline) };
-  const limited = limitedServices(facts.incidents, limits);
+
   const risks = risksIn(facts, { workloads: [], locate: () => ({ file: "k8s/my web.yaml", line }) });
   return {
     ...facts,
-    ...decideCheck(
-      facts,
-      { limited, limitedIn: limitedIncidents(facts.incidents, limits), unselected: [] },
-      baseline,
-      [],
-    ),
+    ...decideCheck(facts, { ...limitsInEffect(facts.incidents, limits), unselected: [] }, baseline, []),
     risks,
   };
 }
@@ -219,7 +214,9 @@ describe("a baseline", () => {
   });
 
   test("accepts that a second pod may share the node of the first", () => {
-    const shared = { findings: [{ ...named("Deployment"), id: "may-share-a-node", text: "may share a node" }] };
+    const shared = {
+      findings: [{ ...named("Deployment"), id: "may-share-a-node", severity: "warning", text: "may share a node" }],
+    };
     const verdictAfter = (share: number) =>
       assess(shared, assess({ incidents: [losing("node-lost", 50, share)] })).verdict;
     expect([verdictAfter(1), verdictAfter(0.5)]).toEqual(["holds", "violated"]);
@@ -259,7 +256,12 @@ test("the last line names what was not checked", () => {
 });
 
 test("one cause is one risk, and the worst comes first", () => {
-  const budget: Finding = { ...named("PodDisruptionBudget"), id: "no-drain", text: "lets nobody evict" };
+  const budget: Finding = {
+    ...named("PodDisruptionBudget"),
+    id: "no-drain",
+    severity: "warning",
+    text: "lets nobody evict",
+  };
   const drains = ["node-drained", "nodes-upgraded"].map((name) =>
     blocking(name, "drain of a", "PodDisruptionBudget shop/web"),
   );
@@ -640,7 +642,8 @@ describe("what was not measured", () => {
 
   test("includes a drain that an operator would block", () => {
     const doubtAbout = (kind: string) =>
-      assess({ findings: [{ ...named(kind), id: "no-drain", text: "lets nobody evict" }] }).risks[0]!.unconfirmed;
+      assess({ findings: [{ ...named(kind), id: "no-drain", severity: "warning", text: "lets nobody evict" }] })
+        .risks[0]!.unconfirmed;
     expect(doubtAbout("Cluster")).toMatch(/not measured/);
     expect(doubtAbout("PodDisruptionBudget")).toBeUndefined();
   });
@@ -673,7 +676,7 @@ describe("what was not measured", () => {
   });
 
   test("keeps its cause when the user confirms that the program stops at SIGTERM", () => {
-    const { programs } = applicationOf({ objects: [{ object, file: "", line: 0 }], statements: stating("shutdown") });
+    const { programs } = applicationOf([object], stating("shutdown"));
     const seen = { program: programs.get("Deployment shop/web"), hasFailedRequests: true };
     const rollout = INCIDENTS.find(({ name }) => name === "rollout")!;
     expect(causeOf(rollout, object, losing("rollout", 0).workloads[0]!, seen).decidingField).toMatch(/preStop$/);

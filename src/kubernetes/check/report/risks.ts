@@ -4,7 +4,7 @@ import { HANDOVER_SECONDS } from "../expectations.ts";
 import { SHARED_DISK } from "../findings/disks.ts";
 import { WITHOUT_SERVICE } from "../findings/keys.ts";
 import type { ServedWorkload } from "../fix/unit.ts";
-import type { Advice, CheckProblem, CheckResult, LoadedObject, Risk, SourceLocation } from "../result.ts";
+import type { Advice, CheckProblem, CheckResult, Finding, LoadedObject, Risk, SourceLocation } from "../result.ts";
 import { blockedRisks } from "./blocked.ts";
 import { downtimeRisks } from "./downtime.ts";
 import {
@@ -17,7 +17,7 @@ import {
   WEIGHTS,
 } from "./draft.ts";
 import { doubtAboutFinding } from "./evidence.ts";
-import { findingsOf, isSilentService, NO_FIGURES, NOT_SIMULATED, originOfIdle, type RatedFinding } from "./findings.ts";
+import { findingsOf, isSilentService, NO_FIGURES, NOT_SIMULATED, originOfIdle } from "./findings.ts";
 import { remediesOfRule } from "./rule-remedies.ts";
 import { sectionsOf } from "./sections.ts";
 import { adviceInWords } from "./wording.ts";
@@ -190,11 +190,11 @@ const WEIGHTS_OF_RULES: Readonly<Record<string, number>> = {
 };
 
 /** The downtime in the worst placement counts half, because the scheduler may never choose that placement. */
-function placementWeightOf({ placementSeconds: seconds }: RatedFinding): number | undefined {
+function placementWeightOf({ placementSeconds: seconds }: Finding): number | undefined {
   return seconds === undefined ? undefined : Math.min(seconds ?? WEIGHTS.longDowntime, WEIGHTS.longDowntime) / 2;
 }
 
-function findingRisk(finding: RatedFinding, remedies: readonly Remedy[]): RiskDraft {
+function findingRisk(finding: Finding, remedies: readonly Remedy[]): RiskDraft {
   const isBroken = finding.severity === "failure" || isSilentService(finding);
   const ofRule =
     finding.key === WITHOUT_SERVICE

@@ -3,14 +3,15 @@ import { findCondition } from "../../../../models/machinery/conditions.ts";
 import type { Deployment, KubeObject, Pod } from "../../../../models/machinery/kinds/index.ts";
 import { isDeleting } from "../../../../models/machinery/meta.ts";
 import { isPodReady } from "../../../../models/machinery/pods.ts";
-import { displayName, type ObjectName } from "../../cluster/driver/names.ts";
+import { attachedDisks, diskOnOtherNode } from "../../cluster/driver/disks.ts";
+import { displayName, type ObjectName, objectNameOf } from "../../cluster/driver/names.ts";
+import { podHealth } from "../../cluster/driver/status.ts";
 import { podsOf, whyNotRunning } from "../../cluster/driver/workloads.ts";
 import type { KubectlCommand } from "../../cluster/system/requests.ts";
 import { containersOf } from "../application/selection.ts";
 import { withBehaviourOf } from "../application/simulation.ts";
-import { awaitedBy } from "../awaited-resource.ts";
-import type { BlockedOperation } from "../result.ts";
-import type { Trial } from "../trial.ts";
+import type { AwaitedResource, BlockedOperation } from "../result.ts";
+import { deletionOf, type Trial } from "../trial.ts";
 import { after, attempt, type IncidentScript, type IncidentTarget, SECOND_MS } from "./steps.ts";
 
 /** The fields of a Deployment, a StatefulSet or a DaemonSet that tell how far a rollout is. */
@@ -38,8 +39,8 @@ export function* killPod(trial: Trial, target: IncidentTarget): IncidentScript {
   if (pod !== undefined) yield* deletePod(trial, pod);
 }
 
-function* deletePod(trial: Trial, { metadata: { name, namespace = "default" } }: Pod): IncidentScript {
-  trial.kubectl({ kind: "delete", resource: "pods", namespace, name, wait: false });
+function* deletePod(trial: Trial, pod: Pod): IncidentScript {
+  trial.kubectl(deletionOf(objectNameOf(pod)));
   yield after(trial, SECOND_MS);
 }
 
@@ -138,4 +139,12 @@ export function creationFailureOf(trial: Trial, { kind, namespace, name }: Objec
     .objects<Deployment>("deployments")
     .find(({ metadata }) => metadata.namespace === namespace && metadata.name === name);
   return kind === "Deployment" ? (findCondition(found?.status?.conditions, "ReplicaFailure")?.message ?? null) : null;
+}
+
+/** Returns the resource that a workload's first unready pod waits for. `whyNotRunning` describes the same pod. */
+export function awaitedBy(trial: Trial, workload: ObjectName): { readonly waitsFor?: AwaitedResource } {
+  const pod = podsOf(trial, workload).find((one) => podHealth(one) === "unready");
+  if (pod === undefined) return {};
+  if (findCondition(pod.status?.conditions, "PodScheduled")?.reason === "Unschedulable") return { waitsFor: "node" };
+  return diskOnOtherNode(pod, attachedDisks(trial)) === null ? {} : { waitsFor: "disk" };
 }
