@@ -2,14 +2,8 @@ import process from "node:process";
 import { referenceLines } from "../../engine/checkers/decide.ts";
 import { type CheckCommandOptions, checkManifests } from "../../kubernetes/check/command/check.ts";
 import { renderFix } from "../../kubernetes/check/fix/report.ts";
-import { renderIncidents } from "../../kubernetes/check/render.ts";
-import {
-  renderObjects,
-  renderRisks,
-  renderSummary,
-  renderUnmet,
-  renderVerdict,
-} from "../../kubernetes/check/report/summary.ts";
+import { renderIncidents, renderSteadyState } from "../../kubernetes/check/render.ts";
+import { renderRisks, renderSummary, renderUnmet, renderVerdict } from "../../kubernetes/check/report/summary.ts";
 import { displayPath } from "../../os/files.ts";
 import { manualPath } from "../../runner/files/project.ts";
 import { Progress } from "../../runner/workers/progress.ts";
@@ -24,7 +18,7 @@ export async function checkCommand(paths: readonly string[], options: CheckComma
   const result = await checkManifests(
     paths,
     options,
-    (state) => options.verbose === true && stdout.write(renderObjects(state, paint)),
+    (state) => options.verbose === true && stdout.write(renderSteadyState(state, paint)),
     (incident, target) => progress.begin(`${incident}: ${target}`),
   );
   const { verdict, fix, incidents } = result;

@@ -7,13 +7,13 @@ import { ignoredFieldsIn, type ManifestDiagnostic, podSpecOf } from "../cluster/
 import { POD_SPEC_PATHS } from "../cluster/manifests/pod-specs.ts";
 import { withoutSecrets } from "../cluster/scenario/secrets.ts";
 import type { Application } from "./application/index.ts";
-import { finding } from "./findings/context.ts";
+import { ignoredField } from "./findings/context.ts";
 import { hasPods } from "./findings/operators.ts";
 import { assumedNodes } from "./input/assumed-nodes.ts";
 import { adaptedObjects, assumedObjects } from "./input/assumed-objects.ts";
 import { hashOfTemplate } from "./input/dumps.ts";
 import { type CheckManifests, type LeftOut, objectsIn } from "./input/types.ts";
-import type { Finding, LoadedObject } from "./result.ts";
+import type { LoadedObject } from "./result.ts";
 import { reachSteadyState, type SteadyState } from "./steady-state.ts";
 
 /**
@@ -69,10 +69,11 @@ export function installManifests(
       ...(hasPods ? { hasPods } : {}),
     }),
   );
+  const fields = simulated.flatMap((one) => ignoredHere(one).map(({ field, why }) => ignoredField(one, field, why)));
   return {
     ...steady,
     loaded: [...steady.loaded, ...others, ...refused],
-    findings: [...simulated.flatMap(ignoredFields), ...notes, ...adapted.notes, ...cluster.notes, ...steady.findings],
+    findings: [...fields, ...notes, ...adapted.notes, ...cluster.notes, ...steady.findings],
   };
 }
 
@@ -91,12 +92,6 @@ function ignoredHere(object: KubeObject) {
 function whyIgnored(object: KubeObject): readonly LeftOut[] {
   const reason = ignoredHere(object).find(({ field }) => field === "")?.why;
   return reason === undefined ? [] : [{ object, reason, hasPods: hasPods(object) }];
-}
-
-function ignoredFields(object: KubeObject): readonly Finding[] {
-  return ignoredHere(object).map(({ field, why }) =>
-    finding(object, "field-not-simulated", "note", { field, text: `${field} is not simulated: ${why}` }),
-  );
 }
 
 /**

@@ -73,7 +73,9 @@ function checked(
   const incidents = names === "" ? [] : parseIncidentNames(names.split(","));
   const results = planExperiments(steady, manifests, incidents).map(({ tryOut }) => tryOut());
   const worst = <K extends "services" | "workloads">(of: K, name: string, incident = incidents[0]!.name) =>
-    new Map(worstFiguresOf(results, of).find((one) => one.name.endsWith(name))!.byIncident).get(incident)!;
+    worstFiguresOf(results, of)
+      .find((one) => one.name.endsWith(name))!
+      .byIncident.get(incident)!;
   return {
     steady,
     manifests,
@@ -113,7 +115,7 @@ test("the worst target is the one that costs most requests, not the one that fai
     return { incident: "node-restarted", services: [figures] } as unknown as IncidentResult;
   };
   const [worst] = worstFiguresOf([result(0.5, 130), result(51, 51)], "services");
-  expect(worst!.byIncident[0]![1].failingSeconds).toBe(51);
+  expect([...worst!.byIncident.values()][0]!.failingSeconds).toBe(51);
 });
 
 describe("rollouts", () => {

@@ -80,6 +80,10 @@ export function worstOfPhases(results: readonly IncidentResult[]): IncidentResul
     services: worst.services.map((figures, i) => {
       const all = results.map(({ services }) => services[i]!);
       const outages = all.map(({ outageSeconds }) => outageSeconds);
+      const sharesAtEnd = all.flatMap(({ failedShareAtEnd }) => failedShareAtEnd ?? []);
+      const causes = new Map(all.flatMap(({ causedBy = [] }) => causedBy).map((one) => [displayName(one), one]));
+      const withLikely = all.filter(({ likely }) => likely);
+      const [worstLikely] = withLikely.toSorted((a, b) => worseFirst(likelyFiguresOf(a), likelyFiguresOf(b)));
       return {
         ...figures,
         outageSeconds: Math.max(...outages),
@@ -92,9 +96,10 @@ export function worstOfPhases(results: readonly IncidentResult[]): IncidentResul
         lostSeconds: Math.max(...all.map(({ lostSeconds = 0 }) => lostSeconds)),
         failedShareMax: Math.max(...all.map(({ failedShareMax = 0 }) => failedShareMax)),
         ...recoveryOf(all),
-        ...all.reduce(endOf, {}),
+        ...(sharesAtEnd.length > 0 && { failedShareAtEnd: Math.max(...sharesAtEnd) }),
+        ...(causes.size > 0 && { causedBy: [...causes.values()] }),
         ...(all.some(({ own }) => own) ? { own: failuresOf(all.map(ownFiguresOf).toSorted(worseFirst)[0]!) } : {}),
-        ...worstLikelyOf(all),
+        ...(worstLikely && { likely: worstLikely.likely! }),
       };
     }),
     workloads: worst.workloads.map((figures, i) => {
@@ -113,31 +118,6 @@ export function worstOfPhases(results: readonly IncidentResult[]): IncidentResul
       };
     }),
   };
-}
-
-/**
- * Merges a service's figures from another run into `known`: keeps the highest `failedShareAtEnd`, and the union of
- * `causedBy`.
- */
-function endOf(
-  known: Partial<ServiceFigures>,
-  { failedShareAtEnd, causedBy }: ServiceFigures,
-): Partial<ServiceFigures> {
-  const causes = new Map([...(known.causedBy ?? []), ...(causedBy ?? [])].map((one) => [displayName(one), one]));
-  return {
-    ...known,
-    ...(failedShareAtEnd === undefined
-      ? {}
-      : { failedShareAtEnd: Math.max(failedShareAtEnd, known.failedShareAtEnd ?? 0) }),
-    ...(causes.size === 0 ? {} : { causedBy: [...causes.values()] }),
-  };
-}
-
-function worstLikelyOf(all: readonly ServiceFigures[]): Pick<ServiceFigures, "likely"> {
-  const [worst] = all
-    .filter(({ likely }) => likely)
-    .toSorted((a, b) => worseFirst(likelyFiguresOf(a), likelyFiguresOf(b)));
-  return worst === undefined ? {} : { likely: worst.likely! };
 }
 
 function recoveryOf(all: readonly (ServiceFigures | WorkloadFigures)[]) {

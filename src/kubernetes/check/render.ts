@@ -2,13 +2,14 @@ import { pluralize } from "../../engine/narration/numbers.ts";
 import { joinNames, printable } from "../../engine/narration/text.ts";
 import { formatTable, wrapText } from "../../engine/reporters/format.ts";
 import { type Colors, NO_COLORS } from "../../engine/reporters/text.ts";
-import { type CheckFinding, displayName } from "../cluster/driver/names.ts";
+import { displayName } from "../cluster/driver/names.ts";
 import { footnotesOf, rowTitle, serviceCell, workloadCell } from "./cells.ts";
 import { blockedIn } from "./expectations.ts";
 import type {
   CheckProblem,
   CheckResult,
   DoubtedService,
+  Finding,
   IncidentResult,
   LoadedObject,
   ServiceFigures,
@@ -17,20 +18,26 @@ import { downtimeRowsOf, totalDowntime, type WorstFigures, worstFiguresOf } from
 
 export const WIDTH = 100;
 
-/** Renders the state of each object before any fault, for a terminal. */
+/**
+ * Renders the first part of the `--verbose` output: the state of each object before any fault, and the objects that are
+ * assumed to exist. The other findings are shown with the risks.
+ */
 export function renderSteadyState(
   { loaded, findings }: Pick<CheckResult, "loaded" | "findings">,
   paint: Colors = NO_COLORS,
 ): string {
+  const taken = findings.filter(isTakenToExist).map(displayName);
+  const are = taken.length === 1 ? "is not among the manifests: it is" : "are not among the manifests: they are";
   const lines = [
     readyLine(loaded),
-    ...notReadyLines(
-      loaded.filter(({ state }) => state !== "running"),
-      paint,
-    ),
-    ...findingLines(findings),
+    ...notReadyLines(loaded, paint),
+    ...(taken.length === 0 ? [] : [hangingIndent(`${printable(joinNames(taken, 12))} ${are} taken to exist`)]),
   ];
   return `${lines.join("\n")}\n`;
+}
+
+export function isTakenToExist({ id }: Finding): boolean {
+  return id === "taken-to-exist";
 }
 
 export function readyLine(loaded: CheckResult["loaded"]): string {
@@ -129,8 +136,7 @@ export function matrixRows(
  * cell is empty where the incident had no target.
  */
 function cellsOf<F>({ byIncident }: WorstFigures<F>, incidents: readonly string[], cellOf: (figures: F) => string) {
-  const figures = new Map(byIncident);
-  return incidents.map((incident) => (figures.has(incident) ? cellOf(figures.get(incident)!) : ""));
+  return incidents.map((incident) => (byIncident.has(incident) ? cellOf(byIncident.get(incident)!) : ""));
 }
 
 /** Renders the timeline of each incident, for its worst target. */
@@ -189,8 +195,7 @@ function decidingFieldLines(incidents: readonly IncidentResult[]): readonly stri
   const fields = new Map<string, Set<string>>();
   for (const { workloads } of incidents)
     for (const workload of workloads)
-      if (workload.decidedBy !== "")
-        fields.set(workload.decidedBy, (fields.get(workload.decidedBy) ?? new Set()).add(displayName(workload)));
+      if (workload.decidedBy !== "") fields.getOrInsert(workload.decidedBy, new Set()).add(displayName(workload));
   if (fields.size === 0) return [];
   return [
     "",
@@ -205,26 +210,12 @@ export function hangingIndent(text: string): string {
 }
 
 /**
- * Renders findings as paragraphs. The objects that are assumed to exist share one paragraph, and every other finding
- * has its own.
- */
-function findingLines(findings: readonly CheckFinding[]): readonly string[] {
-  const taken = findings.filter(({ id }) => id === "taken-to-exist");
-  const others = findings.filter(({ id }) => id !== "taken-to-exist");
-  const names = joinNames(taken.map(displayName), 12);
-  const are = taken.length === 1 ? "is not among the manifests: it is" : "are not among the manifests: they are";
-  return [
-    ...(taken.length === 0 ? [] : [hangingIndent(`${printable(names)} ${are} taken to exist`)]),
-    ...others.map((finding) => hangingIndent(`${printable(displayName(finding))} ${printable(finding.text)}`)),
-  ];
-}
-
-/**
  * Renders a paragraph for each object that is not ready. Objects of one kind that are not simulated for the same reason
  * share a paragraph.
  */
 function notReadyLines(objects: readonly LoadedObject[], paint: Colors): readonly string[] {
-  const groups = Map.groupBy(objects, (one) =>
+  const idle = objects.filter(({ state }) => state !== "running");
+  const groups = Map.groupBy(idle, (one) =>
     one.state === "not simulated" ? `${one.kind} ${one.reason}` : displayName(one),
   );
   return [...groups.values()].map((group) => {

@@ -54,11 +54,8 @@ export function checkAsJunit(result: CheckResult): string {
     const causes = risks.filter(
       (risk) => risk.severity === "failure" && [displayName(risk), ...(risk.services ?? [])].includes(subject),
     );
-    return testCase(
-      incident || "calm",
-      subject,
-      `<failure message="${xml(texts.join("; "))}">${causes.map(explained).join("\n\n")}</failure>`,
-    );
+    const failure = `<failure message="${xml(texts.join("; "))}">${causes.map(explained).join("\n\n")}</failure>`;
+    return testCase(incident || "calm", subject, failure);
   });
   const skipped = [
     ...risks
@@ -71,16 +68,9 @@ export function checkAsJunit(result: CheckResult): string {
     ...gapsIn(result).map((gap) => testCase("not-checked", gap, `<skipped message="${xml(`Not checked: ${gap}`)}"/>`)),
   ];
   const unmet = unmetAsYaml(result);
-  const undecided =
-    gate.undecided === undefined
-      ? []
-      : [
-          testCase(
-            "verdict",
-            "undecided",
-            `<error message="${xml(gate.undecided)}"${unmet === "" ? "/>" : `>${escapeXml(unmet)}</error>`}`,
-          ),
-        ];
+  const error = (text: string) =>
+    `<error message="${xml(text)}"${unmet === "" ? "/>" : `>${escapeXml(unmet)}</error>`}`;
+  const undecided = gate.undecided === undefined ? [] : [testCase("verdict", "undecided", error(gate.undecided))];
   const elements = [...decided, ...skipped, ...undecided];
   const failed = new Set(problems.map(({ subject, incident }) => `${incident} ${subject}`)).size;
   return [
@@ -112,23 +102,19 @@ export function checkAsMarkdown(result: CheckResult): string {
   const table =
     head === undefined || rows.length === 0 ? [] : [line(head), line(head.map(() => "---")), ...rows.map(line)];
   const scope = scopeInWords(result);
+  // An indented code block cannot be ended by a name in it.
+  const unmet = unmetAsYaml(result)
+    .split("\n")
+    .flatMap((text) => (text === "" ? [] : `    ${text}`));
+  const suggestions = suggestionsFor(risks).map((text) => `- ${markdownCell(text)}`);
   return [
     `### seatrial check: ${verdictInWords(result)}`,
     ...(scope === "" ? [] : ["", markdownCell(scope)]),
     ...referenceLines(manualPath(), result.verdict, result.gate.unmet).flatMap((text) => ["", markdownCell(text)]),
-    // An indented code block cannot be ended by a name in it.
-    ...section(
-      unmetHeading(result),
-      unmetAsYaml(result)
-        .split("\n")
-        .flatMap((text) => (text === "" ? [] : `    ${text}`)),
-    ),
+    ...section(unmetHeading(result), unmet),
     ...section(HEADINGS.failures, sections.failures.flatMap(item)),
     ...section(HEADINGS.ranked, sections.ranked.flatMap(item)),
-    ...section(
-      HEADINGS.suggestions,
-      suggestionsFor(risks).map((text) => `- ${markdownCell(text)}`),
-    ),
+    ...section(HEADINGS.suggestions, suggestions),
     ...section(HEADINGS.observations, sections.observations.flatMap(item)),
     ...section(SERVICE_CELLS, table),
     ...footnotesOf(doubtedServices).flatMap((text) => ["", markdownCell(text)]),

@@ -4,7 +4,7 @@ import type { FailureFigures, IncidentResult, ServiceFigures, WorkloadFigures } 
 /** The figures of one service or workload in each incident, taken from that incident's worst target. */
 export interface WorstFigures<F> {
   readonly name: string;
-  readonly byIncident: readonly (readonly [incident: string, figures: F])[];
+  readonly byIncident: ReadonlyMap<string, F>;
 }
 
 type Figures = { readonly services: ServiceFigures; readonly workloads: WorkloadFigures };
@@ -21,7 +21,7 @@ export function worstFiguresOf<K extends keyof Figures>(
       const worst = known.get(result.incident);
       if (worst === undefined || isWorse(badness(figures), badness(worst))) known.set(result.incident, figures);
     }
-  return [...all].map(([name, known]) => ({ name, byIncident: [...known] }));
+  return [...all].map(([name, byIncident]) => ({ name, byIncident }));
 }
 
 /**
@@ -39,16 +39,7 @@ export function subjectOf(service: string): string {
 
 /** Returns a service's figures without its name and causes. */
 export function failuresOf(figures: ServiceFigures): FailureFigures {
-  const {
-    kind: _k,
-    namespace: _s,
-    name: _n,
-    causedBy: _c,
-    perhapsCausedBy: _p,
-    own: _o,
-    likely: _l,
-    ...failures
-  } = figures;
+  const { kind, namespace, name, causedBy, perhapsCausedBy, own, likely, ...failures } = figures;
   return failures;
 }
 
@@ -99,11 +90,8 @@ export function worseFirst(one: ServiceFigures, other: ServiceFigures): number {
 }
 
 /** Whether a service still answered nothing when the run ended. */
-export function isSilentForever({
-  outageSeconds,
-  recoveredAfterSeconds,
-  failedShareAtEnd = 1,
-}: ServiceFigures): boolean {
+export function isSilentForever(figures: ServiceFigures): boolean {
+  const { outageSeconds, recoveredAfterSeconds, failedShareAtEnd = 1 } = figures;
   return outageSeconds > 0 && recoveredAfterSeconds === null && failedShareAtEnd === 1;
 }
 

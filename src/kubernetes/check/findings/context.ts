@@ -1,6 +1,6 @@
 import type { KubeObject } from "../../../../models/machinery/kinds/index.ts";
 import { structOfKind } from "../../../../models/machinery/types/index.ts";
-import { objectNameOf } from "../../cluster/driver/names.ts";
+import { displayName, displayNameOf, objectNameOf } from "../../cluster/driver/names.ts";
 import type { Application } from "../application/index.ts";
 import { fieldOfContainer, runningContainersOf } from "../application/selection.ts";
 import type { Finding, Severity } from "../result.ts";
@@ -67,4 +67,31 @@ export function finding(
   details: Pick<Finding, "text" | "field" | "key" | "fix" | "isUnused" | "isGuessed" | "missingNamespace">,
 ): Finding {
   return { ...objectNameOf(object), id, severity, ...details };
+}
+
+/** The note about a field that the simulation leaves out. */
+export function ignoredField(object: KubeObject, field: string, why: string, key?: string): Finding {
+  const text = `${field} is not simulated: ${why}`;
+  return finding(object, "field-not-simulated", "note", { field, ...(key !== undefined && { key }), text });
+}
+
+/** Returns the namespace for which the object with this display name seems to be meant, if it is misplaced. */
+export function intendedNamespaceOf(name: string, { misplaced = [] }: Context): string | undefined {
+  return misplaced.find(({ object }) => displayNameOf(object) === name)?.intended.metadata.namespace;
+}
+
+/** Runs a rule, and marks the findings that it would not have if the misplaced objects had their namespaces. */
+export function markingConsequences(rule: Rule, context: Context): readonly Finding[] {
+  const { objects, misplaced = [] } = context;
+  const found = rule(context);
+  if (found.length === 0 || misplaced.length === 0) return found;
+  const others = objects.filter((one) => intendedNamespaceOf(displayNameOf(one), context) === undefined);
+  const corrected = rule({ ...context, objects: [...others, ...misplaced.map(({ intended }) => intended)] });
+  const identityOf = ({ id, kind, name, key }: Finding) => JSON.stringify([id, kind, name, key]);
+  const lasting = new Set(corrected.map(identityOf));
+  return found.map((one) =>
+    lasting.has(identityOf(one))
+      ? one
+      : { ...one, missingNamespace: intendedNamespaceOf(displayName(one), context) ?? one.namespace },
+  );
 }

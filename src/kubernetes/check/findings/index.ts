@@ -16,12 +16,11 @@ import {
   serviceAccounts,
 } from "./backends.ts";
 import { blockingBudget, budgets } from "./budgets.ts";
-import type { Context, Rule } from "./context.ts";
+import { type Context, markingConsequences, type Rule } from "./context.ts";
 import { dataOnNodes, sharedDisks } from "./disks.ts";
 import { earlyHooks, lastingHooks } from "./hooks.ts";
 import { frequentJobs, gracePeriods, memoryLimits } from "./limits.ts";
 import { livenessProbes } from "./liveness.ts";
-import { markingConsequences } from "./misplaced.ts";
 import { blockedCalls, egressWithoutDns } from "./network-policies.ts";
 import { loneDatabases } from "./operators.ts";
 import { agentPriorities, hostResolvers, podSecurity, surges } from "./pods.ts";

@@ -9,8 +9,7 @@ import { allSettingsOf } from "../application/guesses/settings.ts";
 import { besides, containersOf, podLabelsOf, selects, selectsPodsOf } from "../application/selection.ts";
 import { roleRulesIn, rulesAllowing } from "../references.ts";
 import type { Finding } from "../result.ts";
-import { type Context, finding, ofKind, type Rule } from "./context.ts";
-import { intendedNamespaceOf } from "./misplaced.ts";
+import { type Context, finding, intendedNamespaceOf, ofKind, type Rule } from "./context.ts";
 
 /** Returns the long-running workloads to which a Service sends requests. */
 export function selectedBy(service: Service, { workloads }: Context): readonly KubeObject[] {

@@ -9,12 +9,13 @@ import {
 } from "../../../../models/machinery/well-known.ts";
 import { podSpecOf } from "../../cluster/manifests/index.ts";
 import { singleNodeClaimOf, surgesInRollouts } from "../application/guesses/replication.ts";
+import { besides } from "../application/selection.ts";
 import { DRAINS, includesIncident, PLANNED, START } from "../expectations.ts";
 import { isStandIn } from "../input/rollouts.ts";
 import { SILENT_NODES } from "../phases.ts";
 import type { ChangeKind } from "../result.ts";
 import type { Shortfall } from "./needs.ts";
-import { type FixTarget, selectorOfPods, servingContainers, whyNoMorePods } from "./unit.ts";
+import { type FixTarget, type ServedWorkload, selectorOfPods, servingContainers, whyNoMorePods } from "./unit.ts";
 
 /** A change to one object: a strategic merge patch, or a new object. */
 export interface ManifestChange {
@@ -170,14 +171,9 @@ function budget(unit: FixTarget, wanted: number, objects: readonly KubeObject[])
   if (given !== null && wanted - 1 < majority) return null;
   if (given === null) {
     if (wanted < 2 || object.kind === "DaemonSet" || object.kind === "Pod") return null;
-    const { name, namespace } = object.metadata;
-    const isTaken = objects.some(
-      (one) =>
-        one !== object &&
-        NAMESAKES.includes(one.kind) &&
-        one.metadata.name === name &&
-        one.metadata.namespace === namespace,
-    );
+    const { name } = object.metadata;
+    const others = besides(object, objects).filter((one) => one !== object && NAMESAKES.includes(one.kind));
+    const isTaken = others.some((one) => one.metadata.name === name);
     const metadata = { ...object.metadata, name: isTaken ? `${name}-${object.kind.toLowerCase()}` : name };
     const named = { apiVersion: "policy/v1", kind: "PodDisruptionBudget", metadata };
     const patch = patchOf(named, { maxUnavailable: 1, selector: selectorOfPods(object) });
@@ -263,11 +259,7 @@ function preStop(unit: FixTarget, wanted: number): ManifestChange | null {
  * Whether a rollout starts the successor of a single instance beside it. A readiness probe then helps only in the
  * simulation: the real successor cannot use the data while the old pod has it, and never becomes ready.
  */
-export function overlapsInRollouts({
-  object,
-  single,
-  wanted,
-}: Pick<FixTarget, "object" | "single" | "wanted">): boolean {
+export function overlapsInRollouts({ object, single, wanted }: ServedWorkload): boolean {
   return single !== "" && wanted <= 1 && surgesInRollouts(object, wanted);
 }
 

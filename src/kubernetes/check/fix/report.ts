@@ -152,23 +152,17 @@ function alike(workloads: readonly FixedWorkload[]): ReadonlyMap<string, readonl
 function comparison(before: readonly IncidentResult[], after: readonly IncidentResult[]): readonly string[] {
   const known = new Map(downtimeRowsOf(before).map((row) => [row.name, row]));
   const names = new Set(after.map(({ incident }) => incident));
-  const rows = downtimeRowsOf(after)
-    .filter(({ byIncident }) => byIncident.length > 0)
-    .flatMap((row) => {
-      const old = known.get(row.name);
-      return old === undefined || !differ(old.byIncident, row.byIncident)
-        ? []
-        : [
-            { ...old, name: `${row.name} before` },
-            { ...row, name: `${" ".repeat(row.name.length)} after` },
-          ];
-    });
+  const rows = downtimeRowsOf(after).flatMap((row) => {
+    const old = known.get(row.name);
+    const isAsBefore = ([incident, figures]: [string, unknown]) =>
+      JSON.stringify(figures) === JSON.stringify(old?.byIncident.get(incident));
+    if (old === undefined || row.byIncident.entries().every(isAsBefore)) return [];
+    return [
+      { ...old, name: `${row.name} before` },
+      { ...row, name: `${" ".repeat(row.name.length)} after` },
+    ];
+  });
   return rows.length === 0 ? [] : ["", ...serviceMatrix([...names], rows)];
-}
-
-function differ(before: readonly (readonly [string, unknown])[], after: readonly (readonly [string, unknown])[]) {
-  const old = new Map(before);
-  return after.some(([incident, figures]) => JSON.stringify(figures) !== JSON.stringify(old.get(incident)));
 }
 
 /** Renders a fix as Markdown for a pull request comment. */

@@ -16,7 +16,7 @@ import { allowsManyNodes } from "../../cluster/driver/disks.ts";
 import { displayName, displayNameOf, type ObjectName } from "../../cluster/driver/names.ts";
 import { desiredPodCount, podSpecFieldOf, podSpecOf, withPodSpec } from "../../cluster/manifests/pod-specs.ts";
 import { claimTemplatesOf, selectsPodsOf, volumesOf } from "../application/selection.ts";
-import { finding } from "../findings/context.ts";
+import { ignoredField } from "../findings/context.ts";
 import type { Finding } from "../result.ts";
 
 /**
@@ -90,14 +90,7 @@ export function adaptedObjects(
 } {
   const notes: Finding[] = [];
   const adapted = objects.map((object) => {
-    const note: Note = (field, text) =>
-      notes.push(
-        finding(object, "field-not-simulated", "note", {
-          field,
-          key: field,
-          text: `${field} is not simulated: ${text}`,
-        }),
-      );
+    const note: Note = (field, why) => notes.push(ignoredField(object, field, why, field));
     if (object.kind === "Service") return withoutAddress(object as Service);
     if (object.kind === "Secret") return withoutType(object as Secret);
     if (object.kind === "ConfigMap" && !isForApply) return withoutValues(object as ConfigMap);
@@ -106,10 +99,8 @@ export function adaptedObjects(
     const spec = podSpecOf(object);
     if (spec === null) return object;
     const inPod: Note = (field, text) => note(`${podSpecFieldOf(object)}.${field}`, text);
-    const workload = withPodSpec(
-      object,
-      withoutForeignAffinity(withoutControllers(spec, inPod), objects, inPod),
-    ) as StatefulSet;
+    const simulated = withoutForeignAffinity(withoutControllers(spec, inPod), objects, inPod);
+    const workload = withPodSpec(object, simulated) as StatefulSet;
     const volumeClaimTemplates = workload.spec.volumeClaimTemplates?.map((claim, i) =>
       provisioned(claim as PersistentVolumeClaim, `spec.volumeClaimTemplates[${i}].spec`, objects, note),
     );

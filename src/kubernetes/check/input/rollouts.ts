@@ -4,7 +4,7 @@ import { ROLLOUT_HASH_LABEL } from "../../../../models/machinery/well-known.ts";
 import { displayName, displayNameOf, type ObjectName, objectNameOf } from "../../cluster/driver/names.ts";
 import { valueAt } from "../../cluster/manifests/documents.ts";
 import { refusalOf } from "../../cluster/manifests/index.ts";
-import { finding } from "../findings/context.ts";
+import { ignoredField } from "../findings/context.ts";
 import type { Finding } from "../result.ts";
 import type { LeftOut } from "./types.ts";
 
@@ -105,9 +105,7 @@ function deploymentFor(rollout: KubeObject, holder: KubeObject | undefined): Kub
 }
 
 function notesOnStrategy(rollout: KubeObject): readonly Finding[] {
-  const note = (field: string, text: string) => [
-    finding(rollout, "field-not-simulated", "note", { field, text: `${field} is not simulated: ${text}` }),
-  ];
+  const note = (field: string, why: string) => [ignoredField(rollout, field, why)];
   if ("blueGreen" in fieldsAt(rollout, "spec", "strategy"))
     return note(
       "spec.strategy.blueGreen",

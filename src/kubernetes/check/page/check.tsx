@@ -4,7 +4,7 @@ import { footnotesOf, rowTitle, serviceCell, workloadCell } from "../cells.ts";
 import { blockedIn } from "../expectations.ts";
 import { scopeInWords, toneOfVerdict, unmetAsYaml, unmetHeading, verdictInWords } from "../report/wording.ts";
 import type { CheckData, DoubtedService, IncidentResult, WorkloadFigures } from "../result.ts";
-import { worstFiguresOf } from "../worst.ts";
+import { type WorstFigures, worstFiguresOf } from "../worst.ts";
 import { type Cell, type Figures, firstCell } from "./first-cell.ts";
 import { FixView } from "./fix.tsx";
 import { IncidentView } from "./incident.tsx";
@@ -15,22 +15,19 @@ export function startCheck(data: CheckData): void {
   render(<Check data={data} />, document.getElementById("app")!);
 }
 
-/** A table row for one service or workload, with its figures by incident. */
-interface Line {
-  readonly subject: string;
-  readonly cells: ReadonlyMap<string, Figures>;
-}
+/** A table row for one service or workload. */
+type Line = WorstFigures<Figures>;
 
 function Check({ data: { paths, result, summaries } }: { readonly data: CheckData }) {
   const { incidents, fix, doubtedServices = [] } = result;
-  const fixed = linesOf([
-    ...worstFiguresOf(fix?.incidents ?? [], "services"),
-    ...worstFiguresOf(fix?.incidents ?? [], "workloads"),
-  ]);
+  const repeated = fix?.incidents ?? [];
+  const fixed = [...worstFiguresOf(repeated, "services"), ...worstFiguresOf(repeated, "workloads")];
   const names = [...new Set(incidents.map(({ incident }) => incident))];
-  const services = linesOf(worstFiguresOf(incidents, "services"));
-  const workloads = linesOf(worstFiguresOf(incidents, "workloads"));
+  const services = worstFiguresOf(incidents, "services");
+  const workloads = worstFiguresOf(incidents, "workloads");
   const [cell, setCell] = useState(() => firstCell([...services, ...workloads].flatMap(cellsOf), result));
+  const shared = { names, summaries, cell, fixed, onChoose: setCell };
+  const blocked = incidents.flatMap((one) => blockedIn(one).map(({ by }) => `${one.incident} ${by}`));
   const tone = { good: "holds", doubtful: "doubtful", bad: "violated" }[toneOfVerdict(result)];
   return (
     <main class="check">
@@ -55,26 +52,8 @@ function Check({ data: { paths, result, summaries } }: { readonly data: CheckDat
       )}
       <div class="table">
         <table>
-          <Rows
-            names={names}
-            summaries={summaries}
-            cell={cell}
-            fixed={fixed}
-            title="Downtime (s)"
-            lines={services}
-            doubted={doubtedServices}
-            onChoose={setCell}
-          />
-          <Rows
-            names={names}
-            summaries={summaries}
-            cell={cell}
-            fixed={fixed}
-            title="Time with too few pods (s)"
-            lines={workloads}
-            blocked={incidents.flatMap((one) => blockedIn(one).map(({ by }) => `${one.incident} ${by}`))}
-            onChoose={setCell}
-          />
+          <Rows {...shared} title="Downtime (s)" lines={services} doubted={doubtedServices} />
+          <Rows {...shared} title="Time with too few pods (s)" lines={workloads} blocked={blocked} />
         </table>
       </div>
       {footnotesOf(doubtedServices).map((text) => (
@@ -101,12 +80,8 @@ function Check({ data: { paths, result, summaries } }: { readonly data: CheckDat
   );
 }
 
-function linesOf(worst: ReturnType<typeof worstFiguresOf>): readonly Line[] {
-  return worst.map(({ name, byIncident }) => ({ subject: name, cells: new Map(byIncident) }));
-}
-
-function cellsOf({ subject, cells }: Line): readonly Cell[] {
-  return [...cells].map(([incident, figures]) => ({ subject, incident, figures, isFixed: false }));
+function cellsOf({ name: subject, byIncident }: Line): readonly Cell[] {
+  return [...byIncident].map(([incident, figures]) => ({ subject, incident, figures, isFixed: false }));
 }
 
 /** Returns the runs of the cell's incident, with the run that produced the cell's figures first. */
@@ -155,9 +130,9 @@ interface RowsProperties {
 function Rows({ title, names, summaries, lines, fixed, blocked = [], doubted = [], cell, onChoose }: RowsProperties) {
   if (lines.length === 0) return null;
   const all = lines.flatMap((line) => {
-    const after = fixed.find(({ subject }) => subject === line.subject);
-    const differs = [...(after?.cells ?? [])].some(
-      ([name, figures]) => textOf(figures) !== textOf(line.cells.get(name)),
+    const after = fixed.find(({ name }) => name === line.name);
+    const differs = [...(after?.byIncident ?? [])].some(
+      ([name, figures]) => textOf(figures) !== textOf(line.byIncident.get(name)),
     );
     return [{ ...line, isFixed: false }, ...(differs ? [{ ...after!, isFixed: true }] : [])];
   });
@@ -171,11 +146,11 @@ function Rows({ title, names, summaries, lines, fixed, blocked = [], doubted = [
           </th>
         ))}
       </tr>
-      {all.map(({ subject, cells, isFixed }) => (
+      {all.map(({ name: subject, byIncident, isFixed }) => (
         <tr key={`${subject} ${isFixed}`} class={isFixed ? "fixed" : ""}>
           <th scope="row">{isFixed ? "↳ with the fix" : rowTitle(subject, doubted)}</th>
           {names.map((incident) => {
-            const figures = cells.get(incident);
+            const figures = byIncident.get(incident);
             if (figures === undefined) return <td key={incident} />;
             const isBlocked = !isFixed && blocked.includes(`${incident} ${subject}`);
             const isChosen = cell?.subject === subject && cell.incident === incident && cell.isFixed === isFixed;

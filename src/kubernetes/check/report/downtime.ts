@@ -53,14 +53,9 @@ export function downtimeRisks(
     const parts = Map.groupBy(group, (loss) => partOf(loss, named));
     return PARTS.filter((name) => parts.has(name)).map((name, i): RiskDraft => {
       const part = parts.get(name)!;
+      const described = withLikelierFirst(name === "failing" ? named : part);
       return {
-        ...draftOf(
-          part,
-          i === 0 ? "" : name,
-          withLikelierFirst(name === "failing" ? named : part),
-          incidents,
-          workloads,
-        ),
+        ...draftOf(part, i === 0 ? "" : name, described, incidents, workloads),
         explains: (problem) => Number(part.some((loss) => loss === blamed.get(problem))),
       };
     });

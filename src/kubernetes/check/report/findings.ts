@@ -52,11 +52,8 @@ export function isKnownTo(baseline: Baseline, finding: Finding): boolean {
   // If the workload had a single pod in the baseline, that pod was on one node too. Adding a second pod makes nothing
   // worse.
   const wasAlone = (one: WorkloadFigures) => displayName(one) === name && one.wanted === 1;
-  if (
-    /^(may-share-|no-budget$)/.test(finding.id) &&
-    baseline.incidents.some(({ workloads }) => workloads.some(wasAlone))
-  )
-    return true;
+  const isOfSeveralPods = /^(may-share-|no-budget$)/.test(finding.id);
+  if (isOfSeveralPods && baseline.incidents.some(({ workloads }) => workloads.some(wasAlone))) return true;
   const rankOf = ({ severity = "warning" }: Partial<Finding>) => SEVERITIES.indexOf(severity);
   return baseline.findings.some(
     (one) =>

@@ -7,13 +7,13 @@ import { SERVING_KINDS } from "../../cluster/driver/workloads.ts";
 import {
   ASSUMPTIONS,
   hangingIndent,
+  isTakenToExist,
   readyLine,
-  renderSteadyState,
   serviceMatrix,
   timelineLines,
   WIDTH,
 } from "../render.ts";
-import type { CheckResult, Finding, Guess, Risk } from "../result.ts";
+import type { CheckResult, Guess, Risk } from "../result.ts";
 import { downtimeRowsOf } from "../worst.ts";
 import { NOT_SIMULATED } from "./findings.ts";
 import { detailsInSection, HEADINGS, isBeside, sectionsOf, suggestionsFor } from "./sections.ts";
@@ -72,14 +72,6 @@ export function renderSummary(result: CheckResult, paint: Colors = NO_COLORS): s
   const timeline = fitting(table.length === 0 ? [] : timelineLines(ofWorst, paint));
   const more = paint.faint("--verbose or --html FILE shows all risks, notes, guesses, tables and timelines.");
   return `${[...top, ...table, ...timeline, ...basis, ...notes, "", more].join("\n")}\n`;
-}
-
-/**
- * Renders the first part of the `--verbose` output: the state of each object, and the objects that are assumed to
- * exist. The other findings are shown with the risks.
- */
-export function renderObjects({ loaded, findings }: Pick<CheckResult, "loaded" | "findings">, paint: Colors): string {
-  return renderSteadyState({ loaded, findings: findings.filter(isTakenToExist) }, paint);
 }
 
 /** Renders the last part of the `--verbose` output: all guesses, risks and notes. */
@@ -236,13 +228,9 @@ function ruleInWords(risks: readonly Risk[], namesMax: number): string {
  * as `downtime from replicas`.
  */
 function labelOf({ id, seconds, field }: Risk): string {
-  return seconds === undefined || field === undefined
-    ? id
-    : `${id} from ${field
-        .replace(/\.type$/, "")
-        .split(".")
-        .at(-1)!
-        .replace("selector", "no budget")}`;
+  if (seconds === undefined || field === undefined) return id;
+  const parts = field.replace(/\.type$/, "").split(".");
+  return `${id} from ${parts.at(-1)!.replace("selector", "no budget")}`;
 }
 
 /** Names the further objects of a paragraph, such as `also: Deployment shop/web (351 s, k8s/web.yaml:7)`. */
@@ -360,8 +348,4 @@ function withIdenticalNotes(risks: readonly Risk[]): readonly (readonly Risk[])[
   const keyOf = (risk: Risk) =>
     JSON.stringify(risk.severity === "note" ? [risk.id, risk.text, detailsOf(risk)] : risks.indexOf(risk));
   return [...Map.groupBy(risks, keyOf).values()];
-}
-
-function isTakenToExist({ id }: Finding): boolean {
-  return id === "taken-to-exist";
 }

@@ -166,24 +166,20 @@ export function gapsIn(result: CheckResult): readonly string[] {
   const unsure = [...new Set(guesses.filter(({ isWeak }) => isWeak).map(displayName))];
   const unsimulated = loaded.filter(hasUnsimulatedPods).map(displayName);
   const namesWith = (rule: string) => [...new Set(findings.filter(({ id }) => id === rule).map(displayName))];
-  const unmeasured = namesWith("not-measured");
-  const forbidden = namesWith("pod-security");
-  const local = namesWith("data-on-one-node");
-  const packed = namesWith(PLACEMENT_CUT_SHORT);
+  const gap = (text: string, names: readonly string[], most = 2) =>
+    names.length === 0 ? [] : [`${text} ${joinNames(names, most)}`];
   return [
     ...unfinishedIn(result),
     ...stoppedUpgradesIn(result),
-    ...(packed.length === 0 ? [] : [`the end of the run with the worst placement of ${joinNames(packed, 2)}`]),
-    ...(forbidden.length === 0
-      ? []
-      : [`the effect of Pod Security, which forbids the pods of ${joinNames(forbidden, 2)}`]),
-    ...(unmeasured.length === 0 ? [] : [`the downtime of ${joinNames(unmeasured, 2)}`]),
-    ...(local.length === 0 ? [] : [`the effect of node-local data on ${joinNames(local, 2)}`]),
-    ...(unsimulated.length === 0 ? [] : [`the pods of ${joinNames(unsimulated, 3)}`]),
-    ...(unsure.length === 0 ? [] : [`the possible dependencies of ${joinNames(unsure, 2)}`]),
-    ...(skippedFiles.length === 0 ? [] : [`the Helm values in ${joinNames(skippedFiles, 2)}`]),
+    ...gap("the end of the run with the worst placement of", namesWith(PLACEMENT_CUT_SHORT)),
+    ...gap("the effect of Pod Security, which forbids the pods of", namesWith("pod-security")),
+    ...gap("the downtime of", namesWith("not-measured")),
+    ...gap("the effect of node-local data on", namesWith("data-on-one-node")),
+    ...gap("the pods of", unsimulated, 3),
+    ...gap("the possible dependencies of", unsure),
+    ...gap("the Helm values in", skippedFiles),
     ...skipped.filter(({ isAskedFor }) => isAskedFor).map(({ incident, reason }) => `${incident} (${reason})`),
-    ...(gate.unselected === undefined ? [] : [`the limits in ${joinNames(gate.unselected, 3)}`]),
+    ...gap("the limits in", gate.unselected ?? [], 3),
     ...gate.unknownToBaseline,
   ];
 }
