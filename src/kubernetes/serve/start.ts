@@ -70,13 +70,8 @@ function createObject(
   object: KubeObject,
   others: readonly KubeObject[] = [],
 ): readonly string[] {
-  const at = {
-    resource: resourceAmong(object, others),
-    namespace: object.metadata.namespace ?? "",
-    name: "",
-    subresource: "",
-    dryRun: false,
-  } as const;
+  const { namespace = "" } = object.metadata;
+  const at = { resource: resourceAmong(object, others), namespace, name: "", subresource: "", dryRun: false } as const;
   const answer = cluster.ask({ verb: "create", ...at, object });
   if (answer.kind !== "status" || answer.status.reason === "AlreadyExists") return [];
   return [`${displayNameOf(object)}: ${answer.status.message}`];

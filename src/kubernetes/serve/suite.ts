@@ -17,9 +17,6 @@ import { ClusterNarrator } from "../cluster/narration/narrator.ts";
 import { OperationSchema } from "../cluster/scenario/operations.ts";
 import { clusterFields } from "../cluster/scenario/scenario.ts";
 import type { ClusterSpec } from "../cluster/scenario/schema.ts";
-import { withAllKinds } from "../cluster/system/all-kinds.ts";
-import { controllersIn } from "../cluster/system/optional-controllers.ts";
-import type { ClusterOptions } from "../cluster/system/system.ts";
 import type { ClientRequest } from "./clients.ts";
 import { sameAsRecorded } from "./same-as-recorded.ts";
 import { CLIENTS, type ServedTypes, servedSystem } from "./system.ts";
@@ -78,20 +75,6 @@ const schema = Schema.Struct({
 /** Returns the initial scenario of a recording: a cluster that has received no events yet. */
 export function servedScenario(system: object): ServedScenario {
   return decode(schema, { suite: "served", system, phases: { chaosMs: 0 } }, "a served cluster");
-}
-
-/**
- * Enables the controllers that give each namespace its default service account and the API's CA certificate. Deleting a
- * namespace then also deletes everything that clients have created in it.
- */
-export function withNamespaceDefaults(system: ClusterOptions, authority: string): ClusterOptions {
-  const { config } = system;
-  const controllers = {
-    ...config?.controllers,
-    ...controllersIn("served"),
-    "root-ca-certificate-publisher": { authority },
-  };
-  return withAllKinds({ ...system, config: { ...config, controllers } });
 }
 
 const FAULTS_OF_CLIENTS = ["conflicts", "watchLag", ...Object.keys(API_FAULTS)];

@@ -12,9 +12,9 @@ interface OpenWatch {
    * Whether the watch begins with events for the existing objects. Those events are as fresh as a list, and are never
    * delayed.
    */
-  readonly beginsWithState?: boolean;
+  readonly beginsWithState: boolean;
   /** Called with the number of events that reach the watch late. */
-  delayed?(events: number): void;
+  delayed(events: number): void;
 }
 
 /** A message for a watch. */
@@ -69,7 +69,7 @@ export class ClientWatches {
   tell(id: RequestId, told: WatchMessage, nowUs: Micros, lagUs: (resource: ResourceName) => Micros): boolean {
     const open = this.#open.get(id);
     if (open === undefined) return false;
-    const isState = this.#silent.delete(id) && open.beginsWithState === true;
+    const isState = this.#silent.delete(id) && open.beginsWithState;
     if (told.kind === "events") {
       const { events } = told;
       if (isState || (!this.#late.has(id) && lagUs(open.resource) === 0)) {
@@ -77,7 +77,7 @@ export class ClientWatches {
         return true;
       }
       this.#late.getOrInsert(id, []).push({ sentUs: nowUs, events });
-      open.delayed?.(events.filter(({ type }) => type !== "BOOKMARK").length);
+      open.delayed(events.filter(({ type }) => type !== "BOOKMARK").length);
       return false;
     }
     this.remove(id);
@@ -89,7 +89,7 @@ export class ClientWatches {
   /**
    * Delivers the delayed events that are now due to lagging watches. Once a lag has ended, all of its events are due.
    */
-  tellLate(nowUs: Micros, lagUs: (resource: ResourceName) => Micros = () => 0): void {
+  tellLate(nowUs: Micros, lagUs: (resource: ResourceName) => Micros): void {
     for (const [id, late] of this.#late) {
       const { resource, watcher } = this.#open.get(id)!;
       const dueUs = nowUs - lagUs(resource);

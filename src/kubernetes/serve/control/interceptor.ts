@@ -14,6 +14,7 @@ const WRITE_US = 20_000;
 
 /** An injected fault that intercepts the requests or watches of clients. */
 export class RequestInterceptor implements Interceptor {
+  /** The number of requests or events that the fault has affected. */
   times = 0;
   /**
    * The reason why the fault did not affect the last matching request. Empty if it did, or if no request has matched.
@@ -49,7 +50,7 @@ export class RequestInterceptor implements Interceptor {
    * Called before a client's request is sent, and may first write to the object to provoke a conflict. The request is
    * sent when `proceed` is called.
    */
-  before(request: ApiRequest, proceed: () => void = () => {}): void {
+  before(request: ApiRequest, proceed: () => void): void {
     const { conflicts } = this.#spec;
     const isChange = request.verb === "update" || request.verb === "patch" || request.verb === "delete";
     const isLeft = this.times + this.#doomed.size < this.#timesMax;

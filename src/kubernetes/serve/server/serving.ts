@@ -5,6 +5,7 @@ import { printable } from "../../../engine/narration/text.ts";
 import { UsageError } from "../../../runner/files/usage-error.ts";
 import { assertWritable } from "../../../runner/files/writing.ts";
 import { interactiveClusterSpec } from "../../cluster/driver/sizing.ts";
+import { withServiceAccounts } from "../../cluster/http/auth/settings.ts";
 import {
   asDecoded,
   formatDiagnostics,
@@ -12,16 +13,16 @@ import {
   readManifests,
 } from "../../cluster/manifests/index.ts";
 import { withAllKinds } from "../../cluster/system/all-kinds.ts";
+import { controllersIn } from "../../cluster/system/optional-controllers.ts";
 import type { ClusterOptions } from "../../cluster/system/system.ts";
 import { loadManifestPath } from "../../input/manifests.ts";
 import { loadNodes } from "../../input/nodes.ts";
-import { withApiDefaults } from "../api-defaults.ts";
 import type { ServedCluster } from "../cluster.ts";
 import type { FaultController } from "../control/control.ts";
 import { bareFaults } from "../control/definitions.ts";
 import { ClockPacer, type Speed } from "../pace.ts";
 import { startServedCluster } from "../start.ts";
-import { servedScenario, withNamespaceDefaults } from "../suite.ts";
+import { servedScenario } from "../suite.ts";
 import { Credentials } from "./authentication.ts";
 import { createTlsIdentity, type TlsIdentity } from "./certificates.ts";
 import { assertOwnKubeconfig } from "./kubeconfig.ts";
@@ -100,10 +101,7 @@ interface ServedSetup {
 export async function serveCluster(options: ServedOptions, setup: ServedSetup) {
   const { objects, identity } = setup;
   const isBare = options.bare === true;
-  const usual = withApiDefaults(systemFor(options, objects), identity.ca, isBare, setup.secretKey);
-  const apiServer = { ...usual.config?.apiServer, ...setup.apiServer };
-  const spec = { ...usual, config: { ...usual.config, apiServer } };
-  const scenario = servedScenario(withNamespaceDefaults(spec, identity.ca));
+  const scenario = servedScenario(withServedDefaults(systemFor(options, objects), isBare, setup));
   const first = isBare ? [...objects, ...bareFaults()] : objects;
   let answer: Listener = () => {};
   const server = new LocalServer(identity, (request, response) => answer(request, response));
@@ -155,6 +153,27 @@ function systemFor(options: ServedOptions, objects: readonly KubeObject[]): Clus
   const kubelet = { awaitsSecrets: options.assumeSecrets !== true };
   const system = { ...spec, images: [...missing, ...images], config: { ...config, kubelet } };
   return withAllKinds(options.bare === true ? { ...system, nodes: 0 } : system, objects);
+}
+
+/**
+ * Gives a served cluster the admission plugins, the objects and the service accounts of a real one. Controllers give
+ * each namespace its default service account and the API's CA certificate, and deleting a namespace also deletes
+ * everything that clients have created in it.
+ *
+ * @param isBare whether to behave as envtest does, where pods need no service account and policies get no status
+ */
+function withServedDefaults(system: ClusterOptions, isBare: boolean, setup: ServedSetup): ClusterOptions {
+  const authority = setup.identity.ca;
+  const { config, ...usual } = withServiceAccounts(system, { authority, key: setup.secretKey });
+  const apiServer = {
+    ...config?.apiServer,
+    disableAdmissionPlugins: isBare ? ["ServiceAccount"] : [],
+    ...(isBare && { skipsPolicyStatus: true }),
+    ...setup.apiServer,
+  };
+  const publisher = { "root-ca-certificate-publisher": { authority } };
+  const controllers = { ...config?.controllers, ...controllersIn("served"), ...publisher };
+  return withAllKinds({ ...usual, config: { ...config, apiServer, controllers } });
 }
 
 function loadObjects(paths: readonly string[], warn: (line: string) => void): readonly KubeObject[] {

@@ -9,7 +9,7 @@ import { cidrErrors, cidrOf } from "../../../../../models/machinery/net/index.ts
 import { UsageError } from "../../../../runner/files/usage-error.ts";
 import { API_AUDIENCE } from "../../../cluster/http/auth/tokens.ts";
 import { BUILT_IN_RESOURCES } from "../../../cluster/http/discovery/resources.ts";
-import { defaultOfGate } from "./feature-gates.ts";
+import { OFF, ON } from "./feature-gates.generated.ts";
 import { anyValue, eachItem, type FlagRule, Flags, loopbackPortOf, loopbackUrl, only, parseBoolean } from "./flags.ts";
 
 /** The admission plugins that seatrial implements and that flags can turn on and off. */
@@ -80,8 +80,9 @@ function featureGate(item: string): string | null {
   const [name = "", value = ""] = item.split("=").map((part) => part.trim());
   // Some gates in beta are on by default and others off, so either value changes something.
   if (name === "AllBeta") return "seatrial supports only the default of each gate";
-  const usual = defaultOfGate(name);
-  if (usual === null) return `Kubernetes 1.36 has no gate ${name}`;
+  const isIn = (names: string) => names.trim().split(/\s+/).includes(name);
+  const usual = isIn(ON);
+  if (!usual && !isIn(OFF)) return `Kubernetes 1.36 has no gate ${name}`;
   return parseBoolean(value) === usual ? null : `seatrial supports only the default, ${name}=${usual}`;
 }
 
