@@ -10,15 +10,8 @@ export function ClusterView({ cluster: { nodes, pods, up, running } }: { readonl
   const boxOf = (node: Node) => {
     const { name } = node.metadata;
     const { tone, text } = nodeStatusOf(node, up.has(name));
-    return (
-      <Box
-        key={name}
-        title={name}
-        tone={tone}
-        text={text}
-        pods={statusesOf(pods.filter((pod) => pod.spec.nodeName === name))}
-      />
-    );
+    const own = statusesOf(pods.filter((pod) => pod.spec.nodeName === name));
+    return <Box key={name} title={name} tone={tone} text={text} pods={own} />;
   };
   return (
     <div class="nodes">

@@ -28,14 +28,6 @@ export interface ClusterSnapshot {
 
 type View = ProcessView<ClusterTypes>;
 
-/** All processes at a moment. */
-function processesAt(recording: Recording, moment: number): readonly View[] {
-  return recording.processes.map((id) => {
-    const { now } = stateAfter(recording, id, moment);
-    return { id, status: now === null ? "down" : "up", state: now } as View;
-  });
-}
-
 interface Table {
   readonly objects: OrderedMap<KubeObject>;
 }
@@ -76,13 +68,13 @@ export function objectsAt(recording: Recording, moment: number): readonly KubeOb
 
 /** The cluster at a moment. */
 export function clusterAt(recording: Recording, moment: number): ClusterSnapshot {
-  const views = processesAt(recording, moment);
+  const states = recording.processes.map((id) => stateAfter(recording, id, moment).now as View["state"] | null);
   const objects = Map.groupBy(objectsAt(recording, moment), ({ kind }) => kind);
   const of = <Kind extends KubeObject>(kind: string) => (objects.get(kind) ?? []) as Kind[];
   const [nodes, pods] = [of<Node>("Node"), of<Pod>("Pod")];
-  const runtimes = views.flatMap(({ state }) => (state?.kind === "runtime" ? [state] : []));
+  const runtimes = states.flatMap((state) => (state?.kind === "runtime" ? [state] : []));
   const containers = runtimes.flatMap((runtime) => runtime.containers).filter(({ state }) => state === "running");
-  const hasRuntimes = views.some(({ id }) => Object(recording.states.get(id)?.[0]?.state).kind === "runtime");
+  const hasRuntimes = recording.processes.some((id) => Object(recording.states.get(id)?.[0]?.state).kind === "runtime");
   return {
     nodes,
     pods,

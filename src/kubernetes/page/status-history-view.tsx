@@ -21,6 +21,7 @@ export function StatusHistoryView({ history, atSeconds, onMove }: Properties) {
   const [showsAll, setShowsAll] = useState(false);
   const [first] = history.tracks.map(({ changes }) => changes[0]!.atSeconds).sort((a, b) => a - b);
   const fromSeconds = Math.min(0, first ?? 0);
+  const span = { fromSeconds, untilSeconds: history.untilSeconds };
   return (
     <div class="status-history">
       <div class="track">
@@ -46,14 +47,7 @@ export function StatusHistoryView({ history, atSeconds, onMove }: Properties) {
           <section key={kind} aria-label={GROUPS[kind]}>
             <h3>{GROUPS[kind]}</h3>
             {tracks.map((track) => (
-              <Bar
-                key={track.name}
-                track={track}
-                atSeconds={atSeconds}
-                fromSeconds={fromSeconds}
-                onMove={onMove}
-                untilSeconds={history.untilSeconds}
-              />
+              <Bar key={track.name} track={track} atSeconds={atSeconds} onMove={onMove} {...span} />
             ))}
             {all.length > tracks.length && (
               <button type="button" class="more" onClick={() => setShowsAll(true)}>
@@ -63,7 +57,7 @@ export function StatusHistoryView({ history, atSeconds, onMove }: Properties) {
           </section>
         );
       })}
-      {history.tracks.length > 0 && <Axis fromSeconds={fromSeconds} untilSeconds={history.untilSeconds} />}
+      {history.tracks.length > 0 && <Axis {...span} />}
       <p class="facts legend">
         {Object.entries(TONES)
           .filter(([tone]) => history.tracks.some(({ changes }) => changes.some((change) => change.tone === tone)))

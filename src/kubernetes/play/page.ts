@@ -4,18 +4,13 @@ import { KubectlConsole } from "../cluster/driver/console.ts";
 import { type ClusterHealth, controlPlaneSummary, workloadsOf } from "../cluster/driver/health.ts";
 import { StatusChangeNarrator } from "./events.ts";
 import type { Incident } from "./incidents.ts";
-import {
-  type AvailabilitySample,
-  appendSample,
-  type ClusterSummary,
-  type FeedEvent,
-  type PageRequest,
-  type PageUpdate,
-} from "./protocol.ts";
+import type { AvailabilitySample, ClusterSummary, FeedEvent, PageRequest, PageUpdate } from "./protocol.ts";
 
 /** A console command that finishes within this virtual time is completed before the page gets its update. */
 const AT_ONCE_US = 1_000_000;
 const STEP_US = 50_000;
+/** The number of earlier entries that a Service's availability history keeps. */
+const HISTORY_MAX = 500;
 
 /** The protocol between a page and its cluster: the console, the event feed and the history of services. */
 export abstract class ClusterPage {
@@ -61,7 +56,7 @@ export abstract class ClusterPage {
     const sight = summary && { ...summary, workloads: workloadsOf(this.cluster), masters, ...faults };
     this.#isNew = false;
     const printed = this.console.taken();
-    return { kind: "state", nowMs: this.cluster.nowMs, events: world.events, sight, news, printed };
+    return { kind: "state", nowMs: this.cluster.nowMs, sight, news, printed };
   }
 
   /**
@@ -72,7 +67,8 @@ export abstract class ClusterPage {
     const { nowMs } = this.cluster;
     const services = health.services.map((service) => {
       const key = `${service.namespace}/${service.name}`;
-      const history = appendSample(this.#histories.get(key) ?? [], nowMs, service.share);
+      let history = this.#histories.get(key) ?? [];
+      if (history.at(-1)?.[1] !== service.share) history = [...history.slice(-HISTORY_MAX), [nowMs, service.share]];
       this.#histories.set(key, history);
       return { ...service, history };
     });

@@ -33,7 +33,7 @@ export type PageUpdate =
   | {
       readonly kind: "state";
       readonly nowMs: number;
-      readonly events: number;
+
       /** The new summary of the cluster, or null if it has not changed. */
       readonly sight: ClusterSummary | null;
       readonly news: readonly FeedEvent[];
@@ -68,17 +68,3 @@ export interface ClusterSummary extends ClusterHealth {
   /** The names of Faults that clients have created in a served cluster. */
   readonly faults?: readonly string[];
 }
-
-/**
- * Appends a Service's current fraction of answered requests to its availability history, unless it equals the last
- * entry. Only the most recent entries are kept.
- */
-export function appendSample(
-  history: readonly AvailabilitySample[],
-  atMs: number,
-  share: number,
-): readonly AvailabilitySample[] {
-  return history.at(-1)?.[1] === share ? history : [...history.slice(-HISTORY_MAX), [atMs, share]];
-}
-
-const HISTORY_MAX = 500;

@@ -1,13 +1,10 @@
 interface Properties {
-  readonly title: string;
-  readonly nowMs: number;
   readonly speed: number;
   /** The factor by which the cluster currently runs faster than real time. */
   readonly pace: number;
   readonly isPaused: boolean;
   readonly saved: string | null;
-  /** Whether the cluster is run by `serve`, in which case the page does not control how time passes. */
-  readonly isServed: boolean;
+
   readonly onSpeed: (speed: number) => void;
   readonly onPause: () => void;
   readonly onReview: () => void;
@@ -16,20 +13,7 @@ interface Properties {
 
 const SPEEDS = [1, 10, 60, 300, 1000];
 
-export function ControlBar(properties: Properties) {
-  const { title, nowMs, isServed } = properties;
-  return (
-    <header>
-      <h1>{title}</h1>
-      <time class="clock" title="Time in the cluster">
-        {clockText(nowMs)}
-      </time>
-      {!isServed && <Controls {...properties} />}
-    </header>
-  );
-}
-
-function Controls({ speed, pace, isPaused, saved, onSpeed, onPause, onReview, onSave }: Properties) {
+export function Controls({ speed, pace, isPaused, saved, onSpeed, onPause, onReview, onSave }: Properties) {
   const isBehind = !isPaused && pace > 0 && pace < speed * 0.6;
   return (
     <>

@@ -5,7 +5,7 @@ import type { ConsoleOutput } from "../../cluster/driver/command-runner.ts";
 import type { UserAction } from "../experiments.ts";
 import type { Incident } from "../incidents.ts";
 import type { ClusterSummary, FeedEvent, InitialScenario, PageRequest, PageUpdate } from "../protocol.ts";
-import { ControlBar } from "./bar.tsx";
+import { Controls, clockText } from "./bar.tsx";
 import { Console, type Entry } from "./console.tsx";
 import { Editor } from "./editor.tsx";
 import { Experiments } from "./experiments.tsx";
@@ -50,7 +50,7 @@ function App({ worker, title, isServed }: Properties) {
   const [state, setState] = useState<State>({ nowMs: 0, summary: null, news: [], entries: [] });
   const [speed, setSpeed] = useState(10);
   const [isPaused, setPaused] = useState(false);
-  const [pace, setPace] = useState(0);
+
   const [saved, setSaved] = useState<string | null>(null);
   const [broken, setBroken] = useState<string | null>(null);
   const [completions, setCompletions] = useState<Extract<PageUpdate, { kind: "completions" }> | null>(null);
@@ -90,7 +90,7 @@ function App({ worker, title, isServed }: Properties) {
   }, [isServed]);
 
   useClock(isPaused || broken !== null ? 0 : speed, isWaiting, send);
-  usePace(state.nowMs, setPace);
+  const pace = usePace(state.nowMs);
 
   const act = (request: PageRequest) => {
     hasUnsavedActions.current = true;
@@ -105,35 +105,41 @@ function App({ worker, title, isServed }: Properties) {
     act({ kind: "line", id, text });
   };
   const toggle = (incident: Incident) => act({ kind: "toggle", incident });
+  const runAt = (next: number) => {
+    setSpeed(next);
+    setPaused(false);
+  };
+  const save = () => {
+    setSaved("The cluster goes through all of it again …");
+    send({ kind: "save" });
+  };
   const tryOut = (actions: readonly UserAction[], next: number) => {
     for (const action of actions)
       if ("line" in action) type(action.line);
       else toggle(action.incident);
-    setSpeed(next);
-    setPaused(false);
+    runAt(next);
   };
   const { summary } = state;
   return (
     <main class="play">
-      <ControlBar
-        title={title}
-        speed={speed}
-        isPaused={isPaused}
-        pace={pace}
-        saved={saved}
-        isServed={isServed}
-        nowMs={state.nowMs}
-        onSpeed={(next) => {
-          setSpeed(next);
-          setPaused(false);
-        }}
-        onPause={() => setPaused(!isPaused)}
-        onReview={() => send({ kind: "review" })}
-        onSave={() => {
-          setSaved("The cluster goes through all of it again …");
-          send({ kind: "save" });
-        }}
-      />
+      <header>
+        <h1>{title}</h1>
+        <time class="clock" title="Time in the cluster">
+          {clockText(state.nowMs)}
+        </time>
+        {!isServed && (
+          <Controls
+            speed={speed}
+            isPaused={isPaused}
+            pace={pace}
+            saved={saved}
+            onSpeed={runAt}
+            onPause={() => setPaused(!isPaused)}
+            onReview={() => send({ kind: "review" })}
+            onSave={save}
+          />
+        )}
+      </header>
       {broken !== null && (
         <pre class="broken" role="alert">
           {broken}
@@ -245,7 +251,8 @@ function useClock(speed: number, isWaiting: { current: boolean }, send: (request
 }
 
 /** Measures twice a second how much faster than real time the cluster runs. */
-function usePace(nowMs: number, setPace: (pace: number) => void): void {
+function usePace(nowMs: number): number {
+  const [pace, setPace] = useState(0);
   const latest = useRef(nowMs);
   latest.current = nowMs;
   useEffect(() => {
@@ -258,5 +265,6 @@ function usePace(nowMs: number, setPace: (pace: number) => void): void {
       at = now;
     }, 500);
     return () => clearInterval(timer);
-  }, [setPace]);
+  }, []);
+  return pace;
 }

@@ -17,7 +17,7 @@ export function Nodes({ summary, onToggle, onType }: Properties) {
   const { nodes, masters, waiting, incidents, faults = [] } = summary;
   const hosts = [...new Set(masters.map(({ host }) => host))];
   const lasting = new Set(incidents.map(incidentText));
-  const actions = { onToggle, onType };
+  const actions = { lasting, onToggle, onType };
   return (
     <>
       <Incidents incidents={incidents} hosts={[...hosts, ...nodes.map(({ name }) => name)]} onToggle={onToggle} />
@@ -32,7 +32,7 @@ export function Nodes({ summary, onToggle, onType }: Properties) {
       )}
       <div class="hosts">
         {nodes.map((node) => (
-          <NodeBox key={node.name} node={node} lasting={lasting} {...actions} />
+          <NodeBox key={node.name} node={node} {...actions} />
         ))}
         {waiting.length > 0 && (
           <div class="host failing">
@@ -41,13 +41,7 @@ export function Nodes({ summary, onToggle, onType }: Properties) {
           </div>
         )}
         {hosts.map((host) => (
-          <Master
-            key={host}
-            host={host}
-            processes={masters.filter((one) => one.host === host)}
-            lasting={lasting}
-            onToggle={onToggle}
-          />
+          <Master key={host} host={host} processes={masters.filter((one) => one.host === host)} {...actions} />
         ))}
       </div>
     </>
@@ -102,15 +96,14 @@ interface HostProperties extends Pick<Actions, "onToggle"> {
 }
 
 function HostButtons({ host, lasting, onToggle }: HostProperties) {
-  const button = (incident: Incident, begin: string, end: string) => (
-    <button
-      type="button"
-      onClick={() => onToggle(incident)}
-      aria-label={`${lasting.has(incidentText(incident)) ? end : begin} ${host}`}
-    >
-      {lasting.has(incidentText(incident)) ? end : begin}
-    </button>
-  );
+  const button = (incident: Incident, begin: string, end: string) => {
+    const label = lasting.has(incidentText(incident)) ? end : begin;
+    return (
+      <button type="button" onClick={() => onToggle(incident)} aria-label={`${label} ${host}`}>
+        {label}
+      </button>
+    );
+  };
   return (
     <>
       {button({ kind: "power", host }, "Power off", "Power on")}
@@ -119,12 +112,8 @@ function HostButtons({ host, lasting, onToggle }: HostProperties) {
   );
 }
 
-function Master({
-  host,
-  processes,
-  lasting,
-  onToggle,
-}: HostProperties & { readonly processes: readonly ProcessSummary[] }) {
+function Master({ processes, ...properties }: HostProperties & { readonly processes: readonly ProcessSummary[] }) {
+  const { host, lasting, onToggle } = properties;
   const isWell = processes.every(({ isUp }) => isUp);
   const hasPower = !lasting.has(incidentText({ kind: "power", host }));
   return (
@@ -150,7 +139,7 @@ function Master({
         ))}
       </ul>
       <footer>
-        <HostButtons host={host} lasting={lasting} onToggle={onToggle} />
+        <HostButtons {...properties} />
       </footer>
     </div>
   );
