@@ -1,6 +1,5 @@
 /** The arguments and options of the commands that work on a Kubernetes cluster. */
 import { Argument, type Command, Option } from "commander";
-import { HELP } from "./help.ts";
 import {
   integerOption,
   limitOption,
@@ -44,8 +43,7 @@ export function addCheck(root: Command): Command {
     .option("--junit <file>", "write JUnit XML for a CI server")
     .option("--markdown <file>", "write Markdown for the comment of a pull request")
     .option("--sarif <file>", "write SARIF, so that code scanning shows the risks on the lines of a pull request")
-    .addOption(workersOption())
-    .addHelpText("after", HELP.check);
+    .addOption(workersOption());
 }
 
 export function addServe(root: Command): Command {
@@ -84,8 +82,7 @@ export function addServe(root: Command): Command {
       "ahead",
     )
     .option("--record <file>", "where to write what happens, for seatrial replay", "reports/served.json")
-    .option("--open", "open the page that shows the cluster in a browser")
-    .addHelpText("after", HELP.serve);
+    .option("--open", "open the page that shows the cluster in a browser");
 }
 
 export function addEnvtest(root: Command): Command {
@@ -102,8 +99,7 @@ export function addEnvtest(root: Command): Command {
       ]),
     )
     .argument("[flags...]", "the flags of that program, after --")
-    .option("--dir <folder>", "where to write the programs (default: a folder in ~/.cache/seatrial)")
-    .addHelpText("after", HELP.envtest);
+    .option("--dir <folder>", "where to write the programs (default: a folder in ~/.cache/seatrial)");
 }
 
 export function addPlay(root: Command): Command {
@@ -121,8 +117,7 @@ export function addPlay(root: Command): Command {
     .option("--masters <n>", "how many hosts its control plane has", integerOption(1, 5), 1)
     .option("--seed <n>", "seed of latencies and other random choices", seedOption, 1)
     .option("--html <file>", "where to write the page", "reports/play.html")
-    .option("--open", "open the page")
-    .addHelpText("after", HELP.play);
+    .option("--open", "open the page");
 }
 
 export function addSchedule(root: Command): Command {
@@ -147,6 +142,5 @@ export function addSchedule(root: Command): Command {
     .option(
       "--all-plugins",
       "ask every filter about every node, even after one has refused it, and score every node that fits; if no pod is pending, schedule each running pod again",
-    )
-    .addHelpText("after", HELP.schedule);
+    );
 }

@@ -6,7 +6,8 @@ Exit status:
   1  a property is violated    4    internal error, --run-timeout, or an unwritable report
   2  wrong usage or input      130  interrupted; violations found so far are saved`;
 
-export const HELP = {
+/** The texts by the name of their command. */
+export const HELP: Readonly<Record<string, string>> = {
   seatrial: `
 Examples:
   seatrial run raft --seed 1 --runs 100          run a built-in suite
@@ -117,7 +118,7 @@ Exit status:
   125  skip: the scenario does not fit this commit, is undecided, or has another violation; or too few variations hold
   128  wrong usage or an internal error, which ends the bisection`,
 
-  updateEdits: `
+  "update-edits": `
 Examples:
   npx seatrial update-edits
   npx seatrial update-edits findings.yaml --since origin/main
@@ -156,7 +157,7 @@ Exit status:
      or the test is weaker than in --baseline
   4  internal error      130  interrupted`,
 
-  checkHistory: `
+  "check-history": `
 Models:
   register      read, write
   cas-register  the same, and cas [old new]
@@ -212,4 +213,4 @@ Examples:
 
 Exit status:
   0  answered, even if some pods fit on no node    2  wrong usage, or an invalid file`,
-} as const;
+};

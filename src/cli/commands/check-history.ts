@@ -83,21 +83,15 @@ function statusOf(results: readonly HistoryResult[]): ExitStatus {
  * Formats a history file's warnings and its first validation errors, each error as `file:line: field: what was
  * expected`.
  */
-function diagnosticsOf({
-  file,
-  warnings,
-  flaws: errors,
-  flawsFound: errorsFound,
-  hint,
-}: HistoryResult): readonly string[] {
-  const lines = errors.map(({ line, field, message }) =>
+function diagnosticsOf({ file, warnings, flaws, flawsFound, hint }: HistoryResult): readonly string[] {
+  const lines = flaws.map(({ line, field, message }) =>
     [line === null ? file : `${file}:${line}`, ...(field === null ? [] : [field]), message].join(": "),
   );
-  const more = errorsFound - errors.length;
+  const more = flawsFound - flaws.length;
   return [
     ...warnings.map(({ line, message }) => `${file}:${line}: warning: ${message}`),
     ...lines,
     ...(more > 0 ? [`${file}: and ${pluralize(more, "more mistake")}`] : []),
-    ...(errorsFound > 0 && hint !== null ? [`${file}: ${hint}`] : []),
+    ...(flawsFound > 0 && hint !== null ? [`${file}: ${hint}`] : []),
   ];
 }

@@ -30,7 +30,7 @@ export interface ReportCommandOptions extends ReportingOptions {
 export async function reportCommand(
   files: readonly string[],
   options: ReportCommandOptions,
-  typed?: TypedCommand,
+  typed: TypedCommand,
 ): Promise<ExitStatus> {
   const last = join(options.reports, "last-run.json");
   if (files.length === 0 && !existsSync(last))
@@ -61,7 +61,7 @@ export async function reportCommand(
     const shown = withSuites(result, options.suite);
     const details = options.verbose === true ? `${renderCoverage(shown, measuredSourceOf)}\n` : "";
     const paint = out === undefined ? colorsFor(process.stdout) : NO_COLORS;
-    const commands = { details: typed && commandLine("report", ...typed.without("out", "verbose"), "--verbose") };
+    const commands = { details: commandLine("report", ...typed.without("out", "verbose"), "--verbose") };
     return details + reports.text(result, shown, paint, { page, commands });
   };
   if (out === undefined) process.stdout.write(render());

@@ -31,7 +31,7 @@ import type { TypedCommand } from "../typed-command.ts";
 export async function runCommand(
   given: readonly string[],
   options: RunOptions,
-  typed?: TypedCommand,
+  typed: TypedCommand,
 ): Promise<ExitStatus> {
   const reports = prepareReports(options);
   const { seed, how, isDrawn } = chooseSeed(options);
@@ -44,7 +44,7 @@ export async function runCommand(
     // If the command is killed, only this line has the seed.
     if (isDrawn && options.verbose !== true && campaign.plans.some(({ plan }) => plan.runs > 0))
       warn(`Seed ${seed} (${how})`);
-    const commands = typed && commandsAfterRun(typed, campaign, options);
+    const commands = commandsAfterRun(typed, campaign, options);
     return runAndReport(campaign, options, reports, { plan: describePlans(campaign.plans, how), commands }, threads);
   });
 }
@@ -65,7 +65,7 @@ export function prepareReports(options: RunOptions): CampaignReports {
 interface Wording {
   /** Says what the campaign is about to do, for `--verbose`. */
   readonly plan: string;
-  readonly commands: Commands | undefined;
+  readonly commands: Commands;
 }
 
 export function runAndReport(
@@ -99,11 +99,7 @@ function lacksWantedFile(options: RunOptions, output: OutputFiles): boolean {
   return REPORTERS.some(({ name }) => options[name] !== undefined && output.hasFailed(options[name]));
 }
 
-function chooseSeed({ seed, shard }: RunOptions): {
-  readonly seed: number;
-  readonly how: string;
-  readonly isDrawn?: true;
-} {
+function chooseSeed({ seed, shard }: RunOptions) {
   if (seed !== undefined) return { seed, how: "from --seed" };
   if (isInCi()) return { seed: 1, how: "the default where CI is set" };
   if ((shard?.of ?? 1) > 1) throw new UsageError("--shard needs --seed: all shards must use the same seed");

@@ -3,7 +3,7 @@ import { afterAll, describe, expect, test } from "vitest";
 import { inProcess, Reports, seatrial } from "../../../test/cli.ts";
 import { describeWithData } from "../../../test/data.ts";
 import { longTest } from "../../../test/long-cases.ts";
-import type { PodResult, ScheduleResult } from "../../kubernetes/schedule/result.ts";
+import type { PodResult } from "../../kubernetes/schedule/result.ts";
 
 const reports = new Reports();
 afterAll(() => reports.remove());
@@ -18,7 +18,7 @@ const schedule = (...args: string[]) => inProcess(["schedule", ...args], reports
 async function resultsOf(...args: string[]): Promise<readonly PodResult[]> {
   const { status, stderr } = await schedule(...args, "--json", reports.at("out.json"));
   expect([status, stderr.split("\n").filter((line) => line !== "" && !line.startsWith("warning: "))]).toEqual([0, []]);
-  return (JSON.parse(readFileSync(reports.at("out.json"), "utf8")) as ScheduleResult).pods;
+  return (JSON.parse(readFileSync(reports.at("out.json"), "utf8")) as { pods: readonly PodResult[] }).pods;
 }
 
 const NODES = written(

@@ -46,14 +46,6 @@ export interface PodResult {
   readonly nodes: Readonly<Record<string, NodeResult>>;
 }
 
-/** The output of `seatrial schedule --json`. */
-export interface ScheduleResult {
-  readonly format: 1;
-  readonly seatrial: string;
-  readonly node: string;
-  readonly pods: readonly PodResult[];
-}
-
 /**
  * Converts a pod's placement to its entry in the output of `seatrial schedule`.
  *

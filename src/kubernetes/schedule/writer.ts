@@ -2,7 +2,7 @@ import { NODE_VERSION, VERSION } from "../../runner/files/project.ts";
 import { StreamedFile, warn } from "../../runner/files/writing.ts";
 import type { PodResult } from "./result.ts";
 
-/** Writes a ScheduleResult pod by pod, because the result of many pods on many nodes may not fit into memory. */
+/** Writes the output of `--json` pod by pod, because the result of many pods on many nodes may not fit into memory. */
 export class ResultWriter {
   readonly #file: string;
   readonly #output: StreamedFile;
