@@ -5,23 +5,12 @@ import { type ModelledState, subjectsToMeasure } from "./experiment.ts";
 import { type Incident, whyNoTarget } from "./incidents.ts";
 import { type CheckManifests, objectsIn } from "./input/types.ts";
 import { placementFindings } from "./placement.ts";
-import type { Finding, Guess, IncidentResult, SkippedIncident } from "./result.ts";
+import type { CheckResult, IncidentResult } from "./result.ts";
 import { webhookFindings } from "./webhooks.ts";
-
-/** The caveats of a check's figures: the guesses behind them, further findings, and the incidents that were skipped. */
-interface Assessment {
-  readonly guesses: readonly Guess[];
-  /**
-   * The findings that `check` adds after running the incidents, beyond those from the fault-free cluster: about
-   * programs, webhooks and worst-case pod placements.
-   */
-  readonly findings: readonly Finding[];
-  readonly skipped: readonly SkippedIncident[];
-}
 
 /**
  * Collects the caveats of a check after its incidents have run: the guesses about programs behind the results, the
- * incidents that had no target, and further findings, such as those from trying the worst allowed placement of pods.
+ * incidents that had no target, and the findings about programs, webhooks and the worst allowed placement of pods.
  *
  * @param isAskedFor whether the user has named an incident
  */
@@ -31,7 +20,7 @@ export function assess(
   incidents: readonly Incident[],
   results: readonly IncidentResult[],
   isAskedFor: (incident: string) => boolean,
-): Assessment {
+): Pick<CheckResult, "guesses" | "findings" | "skipped"> {
   const { application } = steady;
   const watched = subjectsToMeasure(steady, manifests);
   const budgets = steady.trial.objects<PodDisruptionBudget>("poddisruptionbudgets");

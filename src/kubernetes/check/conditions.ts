@@ -190,18 +190,12 @@ function needs(subjects: readonly Subject[], context: Context): readonly Conditi
   const entryPoints = subjects.flatMap(({ object, name }) => (application.programs.has(name) ? [] : object));
   const { programs } = scopeOf(entryPoints, confirmed, "named");
   // An ExternalName inside the cluster that leads to none of the manifests' Services may fail in any incident.
-  const isOutside = (key: string) =>
-    objects.some(
-      (one) =>
-        one.kind === "Service" &&
-        serviceKey(one) === key &&
-        isExternal(one as Service) &&
-        !/\.svc(\.|$)/.test((one as Service).spec.externalName ?? ""),
-    );
+  const aliases = objects.filter((one): one is Service => one.kind === "Service").filter(isExternal);
+  const outside = aliases.filter(({ spec }) => !/\.svc(\.|$)/.test(spec.externalName ?? "")).map(serviceKey);
   return watched.workloads.flatMap(({ object, program: { needs, mentions } }) => {
     const name = displayNameOf(object);
     return [...needs, ...mentions].flatMap(({ value, evidence, isStated }): readonly Condition[] => {
-      const isMet = value.some((key) => isMeasured(key, context) || isOutside(key));
+      const isMet = value.some((key) => isMeasured(key, context) || outside.includes(key));
       const need = `Service ${value[0]} (${evidence}), which no simulated pod answers even without a fault`;
       if (!isStated)
         return programs.has(name) ? [answering(value[0]!, isMet, `${name} may need ${need}.`, context)] : [];

@@ -130,7 +130,7 @@ export function runExperiment(
   };
   while (trial.nowMs - start < limitMs && !isQuiet()) {
     while (waiting.done !== true && waiting.value()) waiting = course.next();
-    const { nowMs, changes } = trial;
+    const { nowMs, changes } = trial.cluster;
     if (changes === seen && nowMs < meter.dueAtMs) meter.goOn(nowMs);
     else {
       const { pods, nodes } = trial;

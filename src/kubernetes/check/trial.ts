@@ -35,10 +35,6 @@ export class Trial {
     return this.cluster.nowMs;
   }
 
-  get changes(): number {
-    return this.cluster.changes;
-  }
-
   get lost(): Set<string> {
     return this.cluster.lost;
   }

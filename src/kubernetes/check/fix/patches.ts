@@ -4,13 +4,11 @@ import { mergeKeyOf, strategicMergePatch } from "../../../../models/machinery/pa
 import { displayNameOf } from "../../cluster/driver/names.ts";
 import type { Manifests } from "../../cluster/manifests/index.ts";
 import { stringifyYaml } from "../../cluster/manifests/yaml.ts";
+import type { Fix } from "../result.ts";
 import type { ManifestChange } from "./changes.ts";
 
 /** A set of changes to manifests: one strategic merge patch for each changed object, and the new objects. */
-export interface Patches {
-  readonly patches: readonly KubeObject[];
-  readonly resources: readonly KubeObject[];
-}
+export type Patches = Pick<Fix, "patches" | "resources">;
 
 export function patchesOf(changes: readonly ManifestChange[]): Patches {
   const patches = new Map<string, KubeObject>();
@@ -72,7 +70,7 @@ export interface LaterChanges {
  */
 export function kustomizeComponent(
   { patches, resources }: Patches,
-  objects: readonly KubeObject[] = patches,
+  objects: readonly KubeObject[],
   { namespace: fallback = "default", ...affixes }: LaterChanges = {},
 ): Readonly<Record<string, string>> {
   const entries = patches.map(({ kind, metadata: { name, namespace = "default" } }) => {

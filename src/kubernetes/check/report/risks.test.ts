@@ -214,7 +214,7 @@ describe("a baseline", () => {
   });
 
   test("accepts that a second pod may share the node of the first", () => {
-    const shared = {
+    const shared: Facts = {
       findings: [{ ...named("Deployment"), id: "may-share-a-node", severity: "warning", text: "may share a node" }],
     };
     const verdictAfter = (share: number) =>

@@ -66,49 +66,34 @@ function guessesAbout(
   // A reader expects a hook to take as long as its text sleeps.
   const writtenSeconds = (container: string) =>
     sleepOf(containersOf(object).find((one) => one.name === container)?.lifecycle?.preStop?.exec?.command ?? []) / 1e6;
-  const about = (fact: Fact<unknown>, assumed: string, statement: string) => guess(name, fact, assumed, statement);
-  // Containers that share a configuration file get the same guess.
-  const delays = [...Map.groupBy(shutdown, ({ value }) => value.seconds).values()].map(([first]) => first!);
-  const timing = [
-    ...(start === null
-      ? []
-      : about(start, `takes ${start.value.seconds} s to start`, `start: ${start.value.seconds}s`)),
-    ...delays.flatMap((fact) =>
-      about(fact, `answers for ${fact.value.seconds} s after SIGTERM`, `shutdown: ${fact.value.seconds}s`),
-    ),
-    ...preStop
-      .filter(({ value }) => (value.seconds > 0 ? value.seconds !== writtenSeconds(value.container) : dropsRequests))
-      .flatMap((fact) =>
-        about(
-          fact,
-          `spends ${fact.value.seconds} s in the preStop hook of ${fact.value.container}`,
-          `preStop: ${fact.value.seconds}s`,
-        ),
-      ),
-  ];
-  return [
-    ...(isReplaced ? timing : []),
-    ...(!isServed || quorum === null || figures.length === 0
-      ? []
-      : about(
-          quorum,
-          `answers only while ${quorum.value.majority} of ${quorum.value.members} members run`,
-          "quorum: false",
-        )),
-    ...(!isServed || single === null || fewest > 0 ? [] : about(single, "cannot have more replicas", "single: false")),
-    ...needs.flatMap((fact) => {
-      if (!fact.value.every((key) => failed.has(`Service ${key}`))) return [];
-      const others = needs.filter((one) => one !== fact && !one.isWeak).map(({ value }) => value[0]);
-      const needed = `${fact.value.length > 1 ? "one of the Services" : "Service"} ${joinNames(fact.value, 2)}`;
-      const weak = fact.isAwaited
-        ? `waits for ${needed} at its start, and may need it later`
-        : `may need ${needed}, which the figures leave out`;
-      const statement = `needs: [${[...others, ...(fact.isWeak ? [fact.value[0]] : [])].join(", ")}]`;
-      return about(fact, fact.isWeak ? weak : `needs ${needed}`, statement).map((one) => ({
-        ...one,
-        ...(fact.value.length === 1 && !fact.isAwaited && { service: fact.value[0]! }),
-        ...(fact.isWeak && { isWeak: fact.isWeak }),
-      }));
-    }),
-  ];
+  const found: Guess[] = [];
+  const add = (fact: Fact<unknown>, assumed: string, statement: string, more: Pick<Guess, "service" | "isWeak"> = {}) =>
+    found.push(...guess(name, fact, assumed, statement).map((one) => ({ ...one, ...more })));
+  if (isReplaced) {
+    if (start !== null) add(start, `takes ${start.value.seconds} s to start`, `start: ${start.value.seconds}s`);
+    // Containers that share a configuration file get the same guess.
+    for (const [seconds, [fact]] of Map.groupBy(shutdown, ({ value }) => value.seconds))
+      add(fact!, `answers for ${seconds} s after SIGTERM`, `shutdown: ${seconds}s`);
+    for (const fact of preStop) {
+      const { seconds, container } = fact.value;
+      if (seconds > 0 ? seconds !== writtenSeconds(container) : dropsRequests)
+        add(fact, `spends ${seconds} s in the preStop hook of ${container}`, `preStop: ${seconds}s`);
+    }
+  }
+  if (isServed && quorum !== null && figures.length > 0)
+    add(quorum, `answers only while ${quorum.value.majority} of ${quorum.value.members} members run`, "quorum: false");
+  if (isServed && single !== null && fewest === 0) add(single, "cannot have more replicas", "single: false");
+  for (const fact of needs.filter(({ value }) => value.every((key) => failed.has(`Service ${key}`)))) {
+    const others = needs.filter((one) => one !== fact && !one.isWeak).map(({ value }) => value[0]);
+    const needed = `${fact.value.length > 1 ? "one of the Services" : "Service"} ${joinNames(fact.value, 2)}`;
+    const weak = fact.isAwaited
+      ? `waits for ${needed} at its start, and may need it later`
+      : `may need ${needed}, which the figures leave out`;
+    const statement = `needs: [${[...others, ...(fact.isWeak ? [fact.value[0]] : [])].join(", ")}]`;
+    add(fact, fact.isWeak ? weak : `needs ${needed}`, statement, {
+      ...(fact.value.length === 1 && !fact.isAwaited && { service: fact.value[0]! }),
+      ...(fact.isWeak && { isWeak: fact.isWeak }),
+    });
+  }
+  return found;
 }
