@@ -6,7 +6,6 @@ import { namedFaultsOf } from "../../cluster/driver/events.ts";
 import { UnknownTargetError } from "../../cluster/driver/faults.ts";
 import type { ServedCluster } from "../cluster.ts";
 import { CLIENTS } from "../system.ts";
-import type { RequestInterceptor } from "./interceptor.ts";
 
 /** The status of a Fault or a Clock. */
 export interface ControlStatus {
@@ -23,7 +22,7 @@ export interface FaultEffect {
   hasHappened(): boolean;
   /** Whether the fault directly affects clients while it is active. */
   readonly isFelt: boolean;
-  readonly interceptor?: RequestInterceptor;
+
   end(): void;
 }
 
@@ -63,22 +62,6 @@ export function simulatorEffect(
       driver.heal(injected);
       faulted(injected.targets, true);
     },
-  };
-}
-
-/** Returns the effect of a fault that intercepts the requests or watches of clients. */
-export function interceptorEffect(interceptor: RequestInterceptor, isLag: boolean): FaultEffect {
-  return {
-    interceptor,
-    isFelt: isLag,
-    hasHappened: () => interceptor.times > 0,
-    status() {
-      const { times, isOver, missed } = interceptor;
-      const [verb, noun] = isLag ? ["delayed", "event"] : ["affected", "request"];
-      const done = `it has ${verb} ${times === 0 ? `no ${noun} yet` : pluralize(times, noun)}`;
-      return { phase: isOver ? "Over" : "Active", message: missed === "" ? done : `${done}; ${missed}` };
-    },
-    end() {},
   };
 }
 

@@ -2,24 +2,27 @@ import { type Micros, mapGet, type RequestId } from "../../../../models/kernel/i
 import type { ApiRequest, ApiResponse } from "../../../../models/machinery/api.ts";
 import { patchRequest } from "../../../../models/machinery/client/requests.ts";
 import { isConflict } from "../../../../models/machinery/status.ts";
+import { pluralize } from "../../../engine/narration/numbers.ts";
 import { concerns, isConditional, isWriteRequest } from "../../cluster/api-faults/requests.ts";
 import { CONTROL_API_GROUP } from "../changes.ts";
 import type { ClientsState } from "../clients.ts";
 import type { Interceptor, ServedCluster } from "../cluster.ts";
 import { CLIENTS } from "../system.ts";
+import type { ControlStatus, FaultEffect } from "./effects.ts";
 import type { FaultSpec } from "./schemas.ts";
 
 const STEP_US = 20;
 const WRITE_US = 20_000;
 
 /** An injected fault that intercepts the requests or watches of clients. */
-export class RequestInterceptor implements Interceptor {
+export class RequestInterceptor implements Interceptor, FaultEffect {
   /** The number of requests or events that the fault has affected. */
-  times = 0;
+  #times = 0;
   /**
    * The reason why the fault did not affect the last matching request. Empty if it did, or if no request has matched.
    */
-  missed = "";
+  #missed = "";
+  readonly isFelt: boolean;
   readonly #spec: FaultSpec;
   readonly #cluster: ServedCluster;
   /** Crashes an API server, and restarts it after `seconds`. */
@@ -35,10 +38,26 @@ export class RequestInterceptor implements Interceptor {
     this.#cluster = cluster;
     this.#spec = spec;
     this.#crash = crash;
+    this.isFelt = spec.watchLag !== undefined;
   }
 
-  get isOver(): boolean {
-    return this.times >= this.#timesMax;
+  hasHappened(): boolean {
+    return this.#times > 0;
+  }
+
+  status(): ControlStatus {
+    const [verb, noun] = this.#spec.watchLag === undefined ? ["affected", "request"] : ["delayed", "event"];
+    const done = `it has ${verb} ${this.#times === 0 ? `no ${noun} yet` : pluralize(this.#times, noun)}`;
+    return {
+      phase: this.#isOver ? "Over" : "Active",
+      message: this.#missed === "" ? done : `${done}; ${this.#missed}`,
+    };
+  }
+
+  end(): void {}
+
+  get #isOver(): boolean {
+    return this.#times >= this.#timesMax;
   }
 
   get #timesMax(): number {
@@ -53,14 +72,14 @@ export class RequestInterceptor implements Interceptor {
   before(request: ApiRequest, proceed: () => void): void {
     const { conflicts } = this.#spec;
     const isChange = request.verb === "update" || request.verb === "patch" || request.verb === "delete";
-    const isLeft = this.times + this.#doomed.size < this.#timesMax;
+    const isLeft = this.#times + this.#doomed.size < this.#timesMax;
     if (conflicts === undefined || !isChange || !isLeft || !concerns(conflicts.resource, request.resource)) {
       proceed();
       return;
     }
     const { verb, resource, namespace, name } = request;
     if (!isConditional(request)) {
-      this.missed = `the ${verb} of ${name} named no resourceVersion, so it could not conflict`;
+      this.#missed = `the ${verb} of ${name} named no resourceVersion, so it could not conflict`;
       proceed();
       return;
     }
@@ -70,7 +89,7 @@ export class RequestInterceptor implements Interceptor {
     this.#cluster.note(patchRequest(resource, namespace, name, patch), (answer) => {
       if (answer?.kind !== "object") {
         this.#doomed.delete(request);
-        this.missed = `another writer could not change ${name}: ${failureText(answer)}`;
+        this.#missed = `another writer could not change ${name}: ${failureText(answer)}`;
       }
       proceed();
     });
@@ -85,8 +104,8 @@ export class RequestInterceptor implements Interceptor {
     if (crash === null) return;
     const server = mapGet((this.#cluster.world.process(CLIENTS).state as ClientsState).waiting, id)?.server;
     if (server === undefined || (crash.written && !this.#isWritten(server, id))) return;
-    this.times++;
-    this.missed = "";
+    this.#times++;
+    this.#missed = "";
     this.#crash(server, crash.restartSeconds);
   }
 
@@ -94,10 +113,10 @@ export class RequestInterceptor implements Interceptor {
   after(request: ApiRequest, answer: ApiResponse | null): void {
     if (this.#doomed.delete(request)) {
       const hasConflict = answer !== null && (isConflict(answer) || isFailedTest(request, answer));
-      if (hasConflict) this.times++;
-      this.missed = hasConflict ? "" : `a ${request.verb} failed for another reason: ${failureText(answer)}`;
+      if (hasConflict) this.#times++;
+      this.#missed = hasConflict ? "" : `a ${request.verb} failed for another reason: ${failureText(answer)}`;
     } else if (answer !== null && this.#crashFor(request) !== null)
-      this.missed = `a ${request.verb} wrote nothing: ${failureText(answer)}`;
+      this.#missed = `a ${request.verb} wrote nothing: ${failureText(answer)}`;
   }
 
   lagUs(resource: string): Micros {
@@ -110,12 +129,12 @@ export class RequestInterceptor implements Interceptor {
    * of `resource`.
    */
   delayed(resource: string, events: number): void {
-    if (this.lagUs(resource) > 0) this.times += events;
+    if (this.lagUs(resource) > 0) this.#times += events;
   }
 
   #crashFor(request: ApiRequest): NonNullable<FaultSpec["apiServerCrash"]> | null {
     const { apiServerCrash: crash } = this.#spec;
-    if (crash === undefined || this.isOver || !isWriteRequest(request)) return null;
+    if (crash === undefined || this.#isOver || !isWriteRequest(request)) return null;
     const verb = request.verb === "deletecollection" ? "delete" : request.verb;
     return concerns(crash.resource, request.resource) && (crash.during === "any" || crash.during === verb)
       ? crash
