@@ -70,10 +70,6 @@ function fixedReplicas(
   ];
 }
 
-interface Metric {
-  readonly resource?: { readonly name?: string; readonly target?: { readonly type?: string } };
-}
-
 /**
  * Reports an autoscaler target that has a container without a request for the scaled resource. Such a target is never
  * scaled, because utilization is a share of the requests of all containers (kubernetes
@@ -85,7 +81,7 @@ function withoutRequests(
   context: Context,
 ): readonly Finding[] {
   if (besides(target, ofKind(context, "LimitRange")).length > 0) return [];
-  const metrics = (autoscaler.spec.metrics ?? []) as readonly Metric[];
+  const { metrics = [] } = autoscaler.spec;
   const resources =
     metrics.length === 0
       ? ["cpu"]
