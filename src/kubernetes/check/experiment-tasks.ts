@@ -6,6 +6,8 @@ import { applyManifests, type Experiment, type IncidentResult, planExperiments }
 /** The input of a worker that takes a share of the experiments. */
 export interface ExperimentsTask {
   readonly manifests: Manifests;
+  /** The part of the manifests that is measured. The default is all of them, and the cluster always has all. */
+  readonly measured?: Pick<Manifests, "objects">;
   readonly nodes: readonly Node[];
   /** The names of the incidents to run. */
   readonly incidents: readonly string[];
@@ -36,8 +38,8 @@ export function* runUnclaimedExperiments(
  * manifests give the same steady state.
  */
 export function performExperimentsTask(task: ExperimentsTask): readonly NumberedResult[] {
-  const { manifests, nodes, incidents, isFilmed, taken } = task;
+  const { manifests, measured = manifests, nodes, incidents, isFilmed, taken } = task;
   const steady = applyManifests(manifests, nodes);
-  const experiments = planExperiments(steady, manifests, parseIncidentNames(incidents), isFilmed);
+  const experiments = planExperiments(steady, measured, parseIncidentNames(incidents), isFilmed);
   return [...runUnclaimedExperiments(experiments, taken, () => {})];
 }

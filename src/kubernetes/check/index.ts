@@ -95,7 +95,7 @@ export interface Experiment {
  */
 export function planExperiments(
   steady: ModelledState,
-  manifests: Manifests,
+  manifests: Pick<Manifests, "objects">,
   incidents: readonly Incident[],
   recordsHistory = false,
 ): readonly Experiment[] {

@@ -27,14 +27,14 @@ export async function runExperiments(
   workers = availableParallelism(),
   tell: Check["tell"],
 ): Promise<readonly IncidentResult[]> {
-  const { manifests, nodes, incidents, isFilmed } = given;
-  const experiments = planExperiments(steady, manifests, incidents, isFilmed);
+  const { manifests, measured = manifests, incidents, isFilmed } = given;
+  const experiments = planExperiments(steady, measured, incidents, isFilmed);
   const otherThreads = Math.min(workers, Math.floor(experiments.length / EXPERIMENTS_PER_THREAD)) - 1;
   const results = new Map<number, IncidentResult>();
   const taken = new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT);
   const pool = otherThreads > 0 ? new WorkerPool({ workers: otherThreads, suites: [] }) : null;
   try {
-    const task = { manifests, nodes, incidents: incidents.map(({ name }) => name), isFilmed, taken };
+    const task = { ...given, incidents: incidents.map(({ name }) => name), taken };
     // If a worker fails, the experiments that it has taken are repeated in this thread below.
     const others = Array.from({ length: Math.max(0, otherThreads) }, () => runShare(pool!, task).catch(() => []));
     for (const [i, result] of runUnclaimedExperiments(experiments, taken, tell)) {

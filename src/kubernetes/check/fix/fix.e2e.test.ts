@@ -37,8 +37,8 @@ async function fixed(text: string, ...names: readonly string[]) {
   const incidents = INCIDENTS.filter(({ name }) => names.includes(name));
   const calm = applyManifests(manifests, []);
   const results = planExperiments(calm, manifests, incidents).map(({ tryOut }) => tryOut());
-  const tryAll = async (...[calm, manifests]: Parameters<FixSearchInput["tryAll"]>) => [
-    ...planExperiments(calm, manifests, incidents).map(({ tryOut }) => tryOut()),
+  const tryAll = async (...[calm, { measured }]: Parameters<FixSearchInput["tryAll"]>) => [
+    ...planExperiments(calm, measured!, incidents).map(({ tryOut }) => tryOut()),
   ];
   const given = { manifests, nodes: [], calm, incidents, results, expectations: [], tell: () => {}, tryAll };
   return { fix: summarizeFix(await searchForFix({ ...given, isTimeUp: () => false })), results };

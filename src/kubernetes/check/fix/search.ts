@@ -4,6 +4,7 @@ import { SERVING_KINDS } from "../../cluster/driver/workloads.ts";
 import type { Manifests } from "../../cluster/manifests/index.ts";
 import { type Expectation, includesIncident } from "../expectations.ts";
 import { type ModelledState, subjectsToMeasure } from "../experiment.ts";
+import type { ExperimentsTask } from "../experiment-tasks.ts";
 import { type Incident, targetsOf } from "../incidents.ts";
 import { applyManifests, type Check, runWorstCase } from "../index.ts";
 import { objectsIn } from "../input/types.ts";
@@ -57,8 +58,7 @@ export interface FixSearchInput extends Check {
    */
   readonly tryAll: (
     calm: ModelledState,
-    manifests: Manifests,
-    nodes: readonly Node[],
+    changed: Pick<ExperimentsTask, "manifests" | "measured" | "nodes">,
   ) => Promise<readonly IncidentResult[]>;
   readonly isTimeUp: () => boolean;
 }
@@ -303,8 +303,9 @@ class FixExperiments {
     );
     const run = async (changes: Selection) => {
       const { calm, manifests } = this.#start(changes);
-      const touched = { ...manifests, objects: objectsOf(manifests, units, causes) };
-      return [startupAsIncident(calm), ...(await this.#given.tryAll(calm, touched, nodesOf(this.#given)))];
+      const measured = { objects: objectsOf(manifests, units, causes) };
+      const results = await this.#given.tryAll(calm, { manifests, measured, nodes: nodesOf(this.#given) });
+      return [startupAsIncident(calm), ...results];
     };
     let incidents = units.length === 0 ? [] : await run(smallest);
     const isMissing = (unit: FixTarget) =>
