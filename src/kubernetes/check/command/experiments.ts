@@ -3,10 +3,10 @@ import { setImmediate } from "node:timers/promises";
 import { pathToFileURL } from "node:url";
 import { moduleOf, PROJECT_ROOT } from "../../../runner/files/project.ts";
 import { WorkerPool } from "../../../runner/workers/pool.ts";
+import type { ModelledState } from "../experiment.ts";
 import { type ExperimentsTask, type NumberedResult, runUnclaimedExperiments } from "../experiment-tasks.ts";
 import type { Incident } from "../incidents.ts";
-import { type IncidentResult, planExperiments } from "../index.ts";
-import type { SteadyState } from "../steady-state.ts";
+import { type Check, type IncidentResult, planExperiments } from "../index.ts";
 
 /**
  * The minimum number of experiments (runs of one incident on one target) per thread. Fewer are not worth a thread,
@@ -22,19 +22,19 @@ const EXPERIMENTS_PER_THREAD = 12;
  * @param tell is called before each incident that this thread runs
  */
 export async function runExperiments(
-  steady: SteadyState,
+  steady: ModelledState,
   given: Omit<ExperimentsTask, "incidents" | "taken"> & { readonly incidents: readonly Incident[] },
   workers = availableParallelism(),
-  tell: (incident: string, target: string) => void = () => {},
+  tell: Check["tell"],
 ): Promise<readonly IncidentResult[]> {
-  const { manifests, nodes, incidents, isFilmed } = given;
-  const experiments = planExperiments(steady, manifests, incidents, isFilmed);
+  const { manifests, measured = manifests, incidents, isFilmed } = given;
+  const experiments = planExperiments(steady, measured, incidents, isFilmed);
   const otherThreads = Math.min(workers, Math.floor(experiments.length / EXPERIMENTS_PER_THREAD)) - 1;
   const results = new Map<number, IncidentResult>();
   const taken = new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT);
   const pool = otherThreads > 0 ? new WorkerPool({ workers: otherThreads, suites: [] }) : null;
   try {
-    const task = { manifests, nodes, incidents: incidents.map(({ name }) => name), isFilmed, taken };
+    const task = { ...given, incidents: incidents.map(({ name }) => name), taken };
     // If a worker fails, the experiments that it has taken are repeated in this thread below.
     const others = Array.from({ length: Math.max(0, otherThreads) }, () => runShare(pool!, task).catch(() => []));
     for (const [i, result] of runUnclaimedExperiments(experiments, taken, tell)) {

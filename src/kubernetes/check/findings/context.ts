@@ -1,10 +1,8 @@
-import type { Container, KubeObject } from "../../../../models/machinery/kinds/index.ts";
-import { isSidecar } from "../../../../models/machinery/pods.ts";
+import type { KubeObject } from "../../../../models/machinery/kinds/index.ts";
 import { structOfKind } from "../../../../models/machinery/types/index.ts";
-import { objectNameOf } from "../../cluster/driver/names.ts";
-import { podSpecOf } from "../../cluster/manifests/index.ts";
-import { podSpecFieldOf } from "../../cluster/manifests/pod-specs.ts";
+import { displayName, displayNameOf, objectNameOf } from "../../cluster/driver/names.ts";
 import type { Application } from "../application/index.ts";
+import { fieldOfContainer, runningContainersOf } from "../application/selection.ts";
 import type { Finding, Severity } from "../result.ts";
 
 /** The input of the rules that produce findings. */
@@ -51,22 +49,15 @@ export function isBuiltIn({ apiVersion, kind }: KubeObject): boolean {
   return structOfKind(apiVersion, kind) !== undefined;
 }
 
-export function besides(object: KubeObject, others: readonly KubeObject[]): readonly KubeObject[] {
-  return others.filter(({ metadata }) => metadata.namespace === object.metadata.namespace);
-}
-
-/** Returns a workload's long-running containers, including sidecars, each with its field path. */
-export function runningContainersOf(
-  workload: KubeObject,
-): readonly { readonly container: Container; readonly field: string }[] {
-  const { containers = [], initContainers = [] } = podSpecOf(workload) ?? {};
-  const at = podSpecFieldOf(workload);
-  return [
-    ...containers.map((container, i) => ({ container, field: `${at}.containers[${i}]` })),
-    ...initContainers.flatMap((container, i) =>
-      isSidecar(container) ? [{ container, field: `${at}.initContainers[${i}]` }] : [],
-    ),
-  ];
+/** Returns the long-running containers of the workloads, including sidecars, each with its field path. */
+export function containersIn(workloads: readonly KubeObject[]) {
+  return workloads.flatMap((workload) =>
+    runningContainersOf(workload).map((container) => ({
+      workload,
+      container,
+      field: fieldOfContainer(workload, container),
+    })),
+  );
 }
 
 export function finding(
@@ -76,4 +67,31 @@ export function finding(
   details: Pick<Finding, "text" | "field" | "key" | "fix" | "isUnused" | "isGuessed" | "missingNamespace">,
 ): Finding {
   return { ...objectNameOf(object), id, severity, ...details };
+}
+
+/** The note about a field that the simulation leaves out. */
+export function ignoredField(object: KubeObject, field: string, why: string, key?: string): Finding {
+  const text = `${field} is not simulated: ${why}`;
+  return finding(object, "field-not-simulated", "note", { field, ...(key !== undefined && { key }), text });
+}
+
+/** Returns the namespace for which the object with this display name seems to be meant, if it is misplaced. */
+export function intendedNamespaceOf(name: string, { misplaced = [] }: Context): string | undefined {
+  return misplaced.find(({ object }) => displayNameOf(object) === name)?.intended.metadata.namespace;
+}
+
+/** Runs a rule, and marks the findings that it would not have if the misplaced objects had their namespaces. */
+export function markingConsequences(rule: Rule, context: Context): readonly Finding[] {
+  const { objects, misplaced = [] } = context;
+  const found = rule(context);
+  if (found.length === 0 || misplaced.length === 0) return found;
+  const others = objects.filter((one) => intendedNamespaceOf(displayNameOf(one), context) === undefined);
+  const corrected = rule({ ...context, objects: [...others, ...misplaced.map(({ intended }) => intended)] });
+  const identityOf = ({ id, kind, name, key }: Finding) => JSON.stringify([id, kind, name, key]);
+  const lasting = new Set(corrected.map(identityOf));
+  return found.map((one) =>
+    lasting.has(identityOf(one))
+      ? one
+      : { ...one, missingNamespace: intendedNamespaceOf(displayName(one), context) ?? one.namespace },
+  );
 }

@@ -10,14 +10,13 @@ import type {
   StatefulSet,
   StorageClass,
 } from "../../../../models/machinery/kinds/index.ts";
-import { matchesLabels, selectorOf } from "../../../../models/machinery/selectors.ts";
 import { classOfClaim, hasClass } from "../../../../models/machinery/storage-class.ts";
 import { NO_PROVISIONER } from "../../../../models/machinery/well-known.ts";
 import { allowsManyNodes } from "../../cluster/driver/disks.ts";
 import { displayName, displayNameOf, type ObjectName } from "../../cluster/driver/names.ts";
-import { desiredPodCount, podSpecOf } from "../../cluster/manifests/index.ts";
-import { podMetadataOf, podSpecFieldOf, withPodSpec } from "../../cluster/manifests/pod-specs.ts";
-import { finding } from "../findings/context.ts";
+import { desiredPodCount, podSpecFieldOf, podSpecOf, withPodSpec } from "../../cluster/manifests/pod-specs.ts";
+import { claimTemplatesOf, selectsPodsOf, volumesOf } from "../application/selection.ts";
+import { ignoredField } from "../findings/context.ts";
 import type { Finding } from "../result.ts";
 
 /**
@@ -38,9 +37,10 @@ export function assumedObjects(objects: readonly KubeObject[], refused: readonly
   const autoscalers = objects.filter(({ kind }) => kind === "HorizontalPodAutoscaler") as HorizontalPodAutoscaler[];
   const scaled = new Set(autoscalers.flatMap(({ spec }) => (spec.maxReplicas > 1 ? spec.scaleTargetRef.name : [])));
   const mounts = objects.flatMap((object) =>
-    (podSpecOf(object)?.volumes ?? []).flatMap(({ name, persistentVolumeClaim: claim }) =>
-      claim === undefined || hasClaimTemplate(object, name) ? [] : [{ object, name: claim.claimName }],
-    ),
+    volumesOf(object)
+      // A claim template of a StatefulSet replaces the pod volume with the same name.
+      .filter(({ name }) => !claimTemplatesOf(object).some(({ metadata }) => metadata?.name === name))
+      .flatMap(({ persistentVolumeClaim: claim }) => (claim === undefined ? [] : { object, name: claim.claimName })),
   );
   const claims = [...Map.groupBy(mounts, ({ object, name }) => `${object.metadata.namespace}/${name}`).values()].map(
     (users) => {
@@ -73,15 +73,6 @@ export function assumedObjects(objects: readonly KubeObject[], refused: readonly
   return ([...priorities, ...claims] as readonly KubeObject[]).filter((object) => !known.has(displayNameOf(object)));
 }
 
-/**
- * Returns whether a StatefulSet has a volume claim template of this name. Such a template replaces the pod volume with
- * the same name.
- */
-function hasClaimTemplate(object: KubeObject, name: string): boolean {
-  const claims = ((object as StatefulSet).spec.volumeClaimTemplates ?? []) as readonly Partial<KubeObject>[];
-  return claims.some(({ metadata }) => metadata?.name === name);
-}
-
 type Note = (field: string, text: string) => void;
 
 /**
@@ -99,14 +90,7 @@ export function adaptedObjects(
 } {
   const notes: Finding[] = [];
   const adapted = objects.map((object) => {
-    const note: Note = (field, text) =>
-      notes.push(
-        finding(object, "field-not-simulated", "note", {
-          field,
-          key: field,
-          text: `${field} is not simulated: ${text}`,
-        }),
-      );
+    const note: Note = (field, why) => notes.push(ignoredField(object, field, why, field));
     if (object.kind === "Service") return withoutAddress(object as Service);
     if (object.kind === "Secret") return withoutType(object as Secret);
     if (object.kind === "ConfigMap" && !isForApply) return withoutValues(object as ConfigMap);
@@ -115,10 +99,8 @@ export function adaptedObjects(
     const spec = podSpecOf(object);
     if (spec === null) return object;
     const inPod: Note = (field, text) => note(`${podSpecFieldOf(object)}.${field}`, text);
-    const workload = withPodSpec(
-      object,
-      withoutForeignAffinity(withoutControllers(spec, inPod), objects, inPod),
-    ) as StatefulSet;
+    const simulated = withoutForeignAffinity(withoutControllers(spec, inPod), objects, inPod);
+    const workload = withPodSpec(object, simulated) as StatefulSet;
     const volumeClaimTemplates = workload.spec.volumeClaimTemplates?.map((claim, i) =>
       provisioned(claim as PersistentVolumeClaim, `spec.volumeClaimTemplates[${i}].spec`, objects, note),
     );
@@ -190,9 +172,7 @@ function withoutForeignAffinity(spec: PodSpec, objects: readonly KubeObject[], n
   const { podAffinity } = spec.affinity ?? {};
   const terms = podAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? [];
   const isMet = ({ labelSelector }: PodAffinityTerm) =>
-    objects.some(
-      (other) => podSpecOf(other) !== null && matchesLabels(selectorOf(labelSelector), podMetadataOf(other).labels),
-    );
+    objects.some((other) => podSpecOf(other) !== null && selectsPodsOf(labelSelector, other));
   if (terms.every(isMet)) return spec;
   note(
     "affinity.podAffinity",

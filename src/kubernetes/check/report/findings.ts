@@ -7,15 +7,10 @@ export const NOT_SIMULATED = "pods-not-simulated";
 export const NO_FIGURES = "no-figures";
 export const PLACEMENT_CUT_SHORT = "placement-cut-short";
 
-export type RatedFinding = Finding & { readonly severity: Severity };
-
-/** The findings with their severity, and one for each object that has pods and was not simulated. */
-export function findingsOf({
-  loaded,
-  findings = [],
-}: Pick<CheckResult, "loaded"> & Partial<Pick<CheckResult, "findings">>): readonly RatedFinding[] {
+/** The findings, and one for each object that has pods and was not simulated. */
+export function findingsOf({ loaded, findings }: Pick<CheckResult, "loaded" | "findings">): readonly Finding[] {
   const unsimulated = loaded.filter(hasUnsimulatedPods).map(
-    ({ kind, namespace, name, reason }): RatedFinding => ({
+    ({ kind, namespace, name, reason }): Finding => ({
       kind,
       namespace,
       name,
@@ -25,11 +20,7 @@ export function findingsOf({
       fix: "add the workload resources, Services and budgets that it creates in a cluster (kubectl get -o yaml) to the input",
     }),
   );
-  return [...findings.map(withSeverity), ...unsimulated];
-}
-
-export function withSeverity(finding: Finding): RatedFinding {
-  return { ...finding, severity: finding.severity ?? "warning" };
+  return [...findings, ...unsimulated];
 }
 
 export function hasUnsimulatedPods({ state, hasPods }: LoadedObject): boolean {
@@ -61,12 +52,9 @@ export function isKnownTo(baseline: Baseline, finding: Finding): boolean {
   // If the workload had a single pod in the baseline, that pod was on one node too. Adding a second pod makes nothing
   // worse.
   const wasAlone = (one: WorkloadFigures) => displayName(one) === name && one.wanted === 1;
-  if (
-    /^(may-share-|no-budget$)/.test(finding.id) &&
-    baseline.incidents.some(({ workloads }) => workloads.some(wasAlone))
-  )
-    return true;
-  const rankOf = (one: Finding) => SEVERITIES.indexOf(withSeverity(one).severity);
+  const isOfSeveralPods = /^(may-share-|no-budget$)/.test(finding.id);
+  if (isOfSeveralPods && baseline.incidents.some(({ workloads }) => workloads.some(wasAlone))) return true;
+  const rankOf = ({ severity = "warning" }: Partial<Finding>) => SEVERITIES.indexOf(severity);
   return baseline.findings.some(
     (one) =>
       one.id === finding.id &&
