@@ -8,14 +8,14 @@ import {
   limitsEachIndex,
 } from "../../../../../models/controllers/job/index-limits.ts";
 import { parseIndexes } from "../../../../../models/controllers/job/indexes.ts";
-import { TRACKING } from "../../../../../models/controllers/job/pods.ts";
+import { trackedIfAdopted } from "../../../../../models/controllers/job/sync.ts";
 import type { JobConfig } from "../../../../../models/controllers/job/types.ts";
 import { claimOf } from "../../../../../models/controllers/shared/claim.ts";
 import { isMember, ordinalOf } from "../../../../../models/controllers/statefulset/identity.ts";
 import type { ApiRequest, ApiResponse, ResourceName } from "../../../../../models/machinery/api.ts";
 import type { View } from "../../../../../models/machinery/client/view.ts";
 import type { Job, KubeObject, Pod, StatefulSet } from "../../../../../models/machinery/kinds/index.ts";
-import { keyOf, withMeta } from "../../../../../models/machinery/meta.ts";
+import { keyOf } from "../../../../../models/machinery/meta.ts";
 import { selectorOf } from "../../../../../models/machinery/selectors.ts";
 import { isAlreadyExists, isConflict, isSuccess } from "../../../../../models/machinery/status.ts";
 import { kindOf, nameIn } from "./writes.ts";
@@ -132,7 +132,7 @@ function sharesOrdinal(set: StatefulSet, caches: Caches): boolean {
 function lacksLastFailure(job: Job, caches: Caches): boolean {
   if (!limitsEachIndex(job)) return false;
   const [owned, adopted] = claimedAmong(job, caches<Pod>("pods").list(job.metadata.namespace));
-  const pods = [...owned, ...adopted.map((pod) => withMeta(pod, { finalizers: [TRACKING] }))];
+  const pods = [...owned, ...adopted.map(trackedIfAdopted)];
   const succeeded = parseIndexes(job.status?.completedIndexes, job.spec.completions ?? 0);
   const failed = failedIndexes(job, pods);
   const lastAmong = (order: readonly Pod[]) => awaitingSuccessors(job, order, succeeded, failed);
