@@ -5,9 +5,10 @@ import { mergePatch } from "../../../../models/machinery/patch.ts";
 import { weighted } from "../../../engine/generators/arbitrary.ts";
 import { type Arbitrary, fc } from "../../../engine/harness/suite/fast-check.ts";
 import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
+import { mixture } from "../shared/draws.ts";
 import { PATCHES } from "../shared/features/admission/writers.ts";
 import { type Command, manifest } from "../shared/features/api/rounds.ts";
-import { anyOf, configMapWrites, lookup, reads, selection, type Target } from "../shared/features/api/verbs.ts";
+import { configMapWrites, lookup, reads, selection, type Target } from "../shared/features/api/verbs.ts";
 import { overlay } from "../shared/overlay.ts";
 import { type Kind, merged, metadata, optional } from "./apiserver-objects.ts";
 import { oneOf, withProbability } from "./component.ts";
@@ -62,7 +63,7 @@ const deleteOptions = fc
 
 /** Generates a field with the options of a deletion, or no field. */
 function deleteOptionsAs(name: string): Arbitrary<(subject: Subject) => object> {
-  return anyOf(
+  return mixture(
     [1, fc.constant(() => ({}))],
     [3, deleteOptions.map((options) => (subject: Subject) => ({ [name]: options(subject) }))],
   );
@@ -205,7 +206,7 @@ function subresourceRead(subresource: string): Arbitrary<Requests> {
 /** Returns a generator for each sort of request about an object of a resource, with its weight. */
 export function requestsAbout(resource: string, kind: Kind): readonly Sort[] {
   const own = oneOf(...kind.changes);
-  const changes = anyOf([3, own], [2, oneOf(...PATCHES, ...MOVES)], [2, oneOf(...FINALIZER_CHANGES)]);
+  const changes = mixture([3, own], [2, oneOf(...PATCHES, ...MOVES)], [2, oneOf(...FINALIZER_CHANGES)]);
   const ofSubresources = Object.entries(kind.subresources ?? {}).map(([name, patches]) => {
     // A status update must ignore a change of the spec.
     const stray = withProbability(name === "status" ? 0.3 : 0, own);

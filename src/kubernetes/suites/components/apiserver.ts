@@ -22,13 +22,14 @@ import { MEMBER } from "../../cluster/system/member-machine.ts";
 import { topologyOf } from "../../cluster/system/process-ids.ts";
 import { asKubeObject } from "../../cluster/system/requests.ts";
 import { asStoredWith } from "../../cluster/system/stub-api.ts";
+import { listOf, mixture, some } from "../shared/draws.ts";
 import { laggingServer } from "../shared/episodes/watch-delays.ts";
-import { manifest, some } from "../shared/features/api/rounds.ts";
-import { anyOf, NAMES, NAMESPACES, watchCache } from "../shared/features/api/verbs.ts";
+import { manifest } from "../shared/features/api/rounds.ts";
+import { NAMES, NAMESPACES, watchCache } from "../shared/features/api/verbs.ts";
 import { overlay } from "../shared/overlay.ts";
 import { KINDS, merged, metadata, optional, terminating } from "./apiserver-objects.ts";
 import { requestsAbout, type Subject } from "./apiserver-requests.ts";
-import { type Component, type Inputs, listOf, oneOf, withProbability } from "./component.ts";
+import { type Component, type Inputs, oneOf, withProbability } from "./component.ts";
 
 const SIZE = { masters: 1, nodes: 0, etcd: "stacked", etcdMembers: 0 } as const;
 const TOPOLOGY = topologyOf(SIZE);
@@ -83,7 +84,7 @@ function slotsFor(resource: string): Arbitrary<readonly Slot[]> {
 }
 
 /** Generates the faults of a run: the server's caches lag behind the store, or it is killed while it calls the store. */
-const faults = anyOf<readonly Fault[]>(
+const faults: Arbitrary<readonly Fault[]> = mixture(
   [9, fc.constant([])],
   [
     10,
@@ -127,10 +128,10 @@ function stepsFor(resource: string) {
       ([weight, sort]) => [weight, sort.map((requests) => ({ resource: one, requests }))] as const,
     );
   const governing = POLICIES.filter((one) => resource === "pods" || one === "resourcequotas" || one === "namespaces");
-  const ofPolicies = anyOf(...governing.flatMap(about));
+  const ofPolicies = mixture(...governing.flatMap(about));
   const sorts = about(resource);
   return some(sorts, 2, sorts.length).chain((drawn) =>
-    listOf(fc.tuple(anyOf([9, anyOf(...drawn)], [1, ofPolicies]), fc.nat(99), fc.nat(2)), 10, 26),
+    listOf(fc.tuple(mixture([9, mixture(...drawn)], [1, ofPolicies]), fc.nat(99), fc.nat(2)), 10, 26),
   );
 }
 
@@ -159,10 +160,7 @@ const inputs = weighted(
   [2, "configmaps"],
   [2, "services"],
   ...["deployments", "replicasets", "statefulsets", "jobs"].map((resource) => [1, resource] as const),
-).chain((resource) => {
-  if (!generators.has(resource)) generators.set(resource, inputsFor(resource));
-  return generators.get(resource)!;
-});
+).chain((resource) => generators.getOrInsertComputed(resource, inputsFor));
 
 /** Returns a stored object. A pod has the default tolerations, which admission would otherwise add at its next write. */
 function asAdmitted(manifest: KubeObject, featureGates: readonly string[]): KubeObject {

@@ -4,11 +4,12 @@ import { isPodReady } from "../../../../models/machinery/pods.ts";
 import { weighted } from "../../../engine/generators/arbitrary.ts";
 import { type Arbitrary, fc } from "../../../engine/harness/suite/fast-check.ts";
 import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
+import { listOf, mixture } from "../shared/draws.ts";
 import { objectRef } from "../shared/episode.ts";
 import { autoscalerSpec, slowRules } from "../shared/features/apps/autoscalers.ts";
 import { overlay } from "../shared/overlay.ts";
 import { anyOf, applying, type Change, deleting, inOrder, patching } from "./changes.ts";
-import { ago, type Component, type Inputs, listOf, ofKind, oneOf, withProbability } from "./component.ts";
+import { ago, type Component, type Inputs, ofKind, oneOf, withProbability } from "./component.ts";
 import { podChange, replicaSet, somePods } from "./pods.ts";
 
 /**
@@ -91,19 +92,19 @@ const loadChange: Arbitrary<Change> = usage.map(
   (one) => (objects) => patching(WEB, { metadata: loadOf(objects, one) }),
 );
 
-const change = fc.oneof(
-  { weight: 8, arbitrary: loadChange },
-  { weight: 2, arbitrary: podChange },
-  {
-    weight: 3,
-    arbitrary: anyOf(
+const change = mixture(
+  [8, loadChange],
+  [2, podChange],
+  [
+    3,
+    anyOf(
       ...[0, 1, 3, 9].map((replicas) => patching(TARGET, { spec: { replicas } })),
       ...[2, 20].map((maxReplicas) => patching(WEB, { spec: { maxReplicas } })),
       patching(WEB, { spec: { behavior: null } }),
       deleting(TARGET),
       applying(replicaSet("missing", 2)),
     ),
-  },
+  ],
 );
 
 /** Generates the time since the last change, in sync periods. After one period, the change meets a sync in progress. */

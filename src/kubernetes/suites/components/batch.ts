@@ -5,11 +5,12 @@ import { merged, weighted } from "../../../engine/generators/arbitrary.ts";
 import { fc } from "../../../engine/harness/suite/fast-check.ts";
 import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
 import { stubUid } from "../../cluster/system/stub-api.ts";
+import { listOf, mixture } from "../shared/draws.ts";
 import { objectRef } from "../shared/episode.ts";
 import { limit } from "../shared/features/batch/budgets.ts";
 import { overlay } from "../shared/overlay.ts";
 import { anyOf, type Change, changing, deleting, patching, reporting } from "./changes.ts";
-import { ago, type Component, controlledBy, listOf, ofKind, oneOf, withProbability } from "./component.ts";
+import { ago, type Component, controlledBy, ofKind, oneOf, withProbability } from "./component.ts";
 import { jobCondition, jobOf } from "./jobs.ts";
 import { BEING_DELETED, LABELS, ownerMetadata, podChange, replicaSet, somePods, TEMPLATE } from "./pods.ts";
 import { withRefusals } from "./refusals.ts";
@@ -73,15 +74,15 @@ const SCHEDULES = [
 ];
 
 /** Generates a schedule. An interval has no starting deadline, because of the finding cron-interval-with-a-deadline. */
-const timing = fc.oneof(
-  {
-    weight: 5,
-    arbitrary: merged(
+const timing = mixture(
+  [
+    5,
+    merged(
       fc.record({ schedule: fc.constantFrom(...SCHEDULES) }),
       withProbability(0.4, fc.record({ startingDeadlineSeconds: fc.constantFrom(10, 59, 61, 150, 4000) })),
     ),
-  },
-  { weight: 1, arbitrary: fc.record({ schedule: fc.constantFrom("@every 70s", "@every 2m", "@every 1h") }) },
+  ],
+  [1, fc.record({ schedule: fc.constantFrom("@every 70s", "@every 2m", "@every 1h") })],
 );
 
 const cronSpec = merged(
@@ -231,7 +232,7 @@ const budgetObjects = fc
     limit,
     selector: weighted<object | null>([12, { matchLabels: LABELS }], [2, {}], [1, null]),
     pods: somePods("web", 6, merged(fc.record({ metadata: budgetedOwner }), withProbability(0.15, disruptionTarget))),
-    sizes: listOf(fc.nat(5), 3, 3),
+    sizes: listOf(fc.nat(5), 3),
     /** The position of a workload that is gone. */
     gone: weighted([16, -1], [1, 0], [1, 1], [1, 4]),
     /** The pods whose eviction was granted, each with the seconds since then. An entry expires after 120 s. */

@@ -2,9 +2,10 @@
 import { type Arbitrary, fc } from "../../../engine/harness/suite/fast-check.ts";
 import type { ClusterOperation } from "../../cluster/scenario/operations.ts";
 import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
+import { listOf, oneIn } from "../shared/draws.ts";
 import { kubectl } from "../shared/episode.ts";
 import type { Action, ObjectRef } from "../shared/features/lifecycle/actions.ts";
-import { type Inputs, listOf } from "./component.ts";
+import type { Inputs } from "./component.ts";
 
 /** The time of the latest change that the least length of a run allows for. */
 export const LAST_CHANGE_MS = 1400;
@@ -54,8 +55,7 @@ export function changing(
   kinds: readonly Arbitrary<Change>[],
   settings?: Arbitrary<object>,
 ): Arbitrary<Inputs> {
-  const none = { weight: 2, arbitrary: fc.constant([]) };
-  const later = kinds.map((kind) => fc.oneof(none, { weight: 1, arbitrary: fc.tuple(fc.tuple(changeTime, kind)) }));
+  const later = kinds.map((kind) => oneIn(3, fc.tuple(fc.tuple(changeTime, kind)), []));
   return fc.tuple(objects, fc.tuple(...later), settings ?? fc.constant(null)).map(([objects, drawn, settings]) => {
     const actions = drawn.flat().flatMap(([atMs, change]) => {
       const action = change(objects);

@@ -12,6 +12,7 @@ import type { ClusterOperation } from "../../cluster/scenario/operations.ts";
 import type { ClusterScenario } from "../../cluster/scenario/scenario.ts";
 import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
 import { stubUid } from "../../cluster/system/stub-api.ts";
+import { listOf, mixture } from "../shared/draws.ts";
 import { overlay } from "../shared/overlay.ts";
 
 /** The scheduler, a controller, the kubelet or kube-proxy, as runs of that component alone test it. */
@@ -83,17 +84,12 @@ export function ago(seconds: number): string {
 /** Generates `part` in the given share of all cases, and otherwise a part without fields. */
 export function withProbability(share: number, part: Arbitrary<object>): Arbitrary<object> {
   const weight = Math.round(share * 100);
-  return fc.oneof({ weight: 100 - weight, arbitrary: fc.constant({}) }, { weight, arbitrary: part });
+  return mixture([100 - weight, fc.constant({})], [weight, part]);
 }
 
 /** Generates one of several values, each of which may have other fields. */
 export function oneOf(...values: readonly object[]): Arbitrary<object> {
   return fc.constantFrom(...values);
-}
-
-/** Generates a list of `minLength` to `maxLength` items, where each length is equally likely. */
-export function listOf<T>(item: Arbitrary<T>, minLength: number, maxLength: number): Arbitrary<T[]> {
-  return fc.array(item, { minLength, maxLength, size: "max" });
 }
 
 /**

@@ -5,6 +5,7 @@ import type { ValidationError } from "../../../engine/harness/suite/schema.ts";
 import type { Fault } from "../../../engine/simulator/faults.ts";
 import type { ClusterScenario } from "../../cluster/scenario/scenario.ts";
 import { API_WRITE } from "../../cluster/system/digest.ts";
+import { mixture } from "../shared/draws.ts";
 import { overlay } from "../shared/overlay.ts";
 import { LAST_CHANGE_MS } from "./changes.ts";
 import { type Component, few, type Inputs } from "./component.ts";
@@ -72,11 +73,11 @@ function failingWrite(client: string): Arbitrary<Disturbance> {
  */
 export function withConnectionFaults(resources: readonly string[], component: Component, client = MANAGER): Component {
   const lag = laggingWatches(client, resources);
-  const disturbance = fc.oneof(
-    { weight: 12, arbitrary: fc.constant(null) },
-    { weight: 3, arbitrary: lag },
-    { weight: 2, arbitrary: lag.map((one) => ({ ...one, config: EXPIRING_WATCHES })) },
-    { weight: 3, arbitrary: failingWrite(client) },
+  const disturbance = mixture(
+    [12, fc.constant(null)],
+    [3, lag],
+    [2, lag.map((one) => ({ ...one, config: EXPIRING_WATCHES }))],
+    [3, failingWrite(client)],
   );
   const inputs = fc.tuple(component.inputs, disturbance).map(([own, more]) => {
     if (more === null) return own;

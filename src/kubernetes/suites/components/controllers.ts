@@ -4,12 +4,13 @@ import { isPodActive } from "../../../../models/machinery/pods.ts";
 import { merged } from "../../../engine/generators/arbitrary.ts";
 import { fc } from "../../../engine/harness/suite/fast-check.ts";
 import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
+import { listOf, mixture } from "../shared/draws.ts";
 import { objectRef } from "../shared/episode.ts";
 import { namespaced, quotaScope, someAmounts } from "../shared/features/admission/policies.ts";
 import { barePod } from "../shared/features/lifecycle/actions.ts";
 import { overlay } from "../shared/overlay.ts";
 import { anyOf, applying, type Change, changing, deleting, patching } from "./changes.ts";
-import { ago, type Component, controlledBy, listOf, ofKind, oneOf, withProbability } from "./component.ts";
+import { ago, type Component, controlledBy, ofKind, oneOf, withProbability } from "./component.ts";
 import { withConnectionFaults } from "./connection-faults.ts";
 import { withUntimedConditions } from "./malformed.ts";
 import { LABELS, membership, ownerMetadata, podChange, replicaSet, somePods, workloadChange } from "./pods.ts";
@@ -177,18 +178,17 @@ const counted = fc.oneof(
 );
 
 /** Generates the spec of a quota that counts only the pods or the claims in its scope. */
-const scoped = fc.oneof(
-  { weight: 5, arbitrary: quotaScope(["high"]).map((scope) => ({ hard: { pods: "5" }, ...scope })) },
-  {
-    weight: 1,
-    arbitrary: oneOf(
-      { operator: "Exists" },
-      ...["In", "NotIn"].map((operator) => ({ operator, values: ["gold"] })),
-    ).map((requirement) => ({
-      hard: { persistentvolumeclaims: "5" },
-      scopeSelector: { matchExpressions: [{ scopeName: "VolumeAttributesClass", ...requirement }] },
-    })),
-  },
+const scoped = mixture(
+  [5, quotaScope(["high"]).map((scope) => ({ hard: { pods: "5" }, ...scope }))],
+  [
+    1,
+    oneOf({ operator: "Exists" }, ...["In", "NotIn"].map((operator) => ({ operator, values: ["gold"] }))).map(
+      (requirement) => ({
+        hard: { persistentvolumeclaims: "5" },
+        scopeSelector: { matchExpressions: [{ scopeName: "VolumeAttributesClass", ...requirement }] },
+      }),
+    ),
+  ],
 );
 
 const ALL = objectRef("resourcequotas", "default", "all");
@@ -201,7 +201,7 @@ const quotaChange = anyOf(
 
 /** Generates the pods of a namespace. In half of all lists, the running pods report their resources. */
 const chargedPods = fc
-  .tuple(somePods("web", 4, merged(charged, placed)), fc.boolean(), listOf(withResources, 4, 4))
+  .tuple(somePods("web", 4, merged(charged, placed)), fc.boolean(), listOf(withResources, 4))
   .map(([pods, doReport, reports]) => (doReport ? pods.map((pod, i) => reports[i]!(pod)) : pods));
 
 const resizeEnd: Change = (objects) => {

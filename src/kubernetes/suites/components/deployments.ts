@@ -5,14 +5,15 @@ import type { Deployment, Pod, ReplicaSet } from "../../../../models/machinery/k
 import { isPodTerminal } from "../../../../models/machinery/pods.ts";
 import * as keys from "../../../../models/machinery/well-known.ts";
 import { weighted } from "../../../engine/generators/arbitrary.ts";
-import { type Arbitrary, fc } from "../../../engine/harness/suite/fast-check.ts";
+import { fc } from "../../../engine/harness/suite/fast-check.ts";
 import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
 import { asKubeObject } from "../../cluster/system/requests.ts";
 import { asStored } from "../../cluster/system/stub-api.ts";
+import { type Drawn, listOf, mixture } from "../shared/draws.ts";
 import { objectRef } from "../shared/episode.ts";
 import { overlay } from "../shared/overlay.ts";
 import { anyOf, type Change, changing, deleting, patching, reporting } from "./changes.ts";
-import { ago, type Component, controlledBy, listOf, ofKind, oneOf, withProbability } from "./component.ts";
+import { ago, type Component, controlledBy, ofKind, oneOf, withProbability } from "./component.ts";
 import { withConnectionFaults } from "./connection-faults.ts";
 import { withMalformedCounts } from "./malformed.ts";
 import {
@@ -91,12 +92,9 @@ const choices = fc.record({
    * The bounds of a rolling update, or null for the strategy Recreate, and how far the rollout is: anywhere, with all
    * replicas in use, with all sets scaled to zero, or with only the old ones scaled to zero.
    */
-  rollout: fc.oneof(
-    {
-      weight: 3,
-      arbitrary: fc.tuple(rollingUpdate, weighted([3, "any"], [4, "full"], [1, "drained"], [2, "replaced"])),
-    },
-    { weight: 1, arbitrary: fc.tuple(fc.constant(null), weighted([1, "any"], [4, "drained"], [1, "replaced"])) },
+  rollout: mixture(
+    [3, fc.tuple(rollingUpdate, weighted([3, "any"], [4, "full"], [1, "drained"], [2, "replaced"]))],
+    [1, fc.tuple(fc.constant(null), weighted([1, "any"], [4, "drained"], [1, "replaced"]))],
   ),
   /** By how much `maxSurge` has been lowered since the sets were last scaled. */
   lostSurge: weighted([2, 0], [1, 1]),
@@ -144,7 +142,7 @@ const choices = fc.record({
   ),
 });
 
-type Choices = typeof choices extends Arbitrary<infer C> ? C : never;
+type Choices = Drawn<typeof choices>;
 
 const templateOf = (revision: number) => ({ metadata: { annotations: { revision: String(revision) } } });
 

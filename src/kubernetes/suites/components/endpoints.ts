@@ -5,12 +5,13 @@ import { weighted } from "../../../engine/generators/arbitrary.ts";
 import { type Arbitrary, fc } from "../../../engine/harness/suite/fast-check.ts";
 import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
 import { stubUid } from "../../cluster/system/stub-api.ts";
+import { listOf } from "../shared/draws.ts";
 import { objectRef } from "../shared/episode.ts";
 import type { Action } from "../shared/features/lifecycle/actions.ts";
 import { metadataChange, subset, subsets } from "../shared/features/services-endpoints.ts";
 import { overlay } from "../shared/overlay.ts";
 import { applying, changes, deleting, patching, reporting } from "./changes.ts";
-import { ago, type Component, controlledBy, listOf, ofKind, oneOf, withProbability } from "./component.ts";
+import { ago, type Component, controlledBy, ofKind, oneOf, withProbability } from "./component.ts";
 import { BEING_DELETED, LABELS, somePods } from "./pods.ts";
 
 export const SERVICE = objectRef("services", "default", "web");
@@ -113,7 +114,7 @@ const backend = fc
   }));
 
 /** Generates the last part of a pod's address, or 0 for none. A new pod may have the address of an old one. */
-const hosts = listOf(fc.tuple(fc.nat(9), weighted([5, false], [1, true])), 6, 6);
+const hosts = listOf(fc.tuple(fc.nat(9), weighted([5, false], [1, true])), 6);
 
 const pods = fc.tuple(somePods("web", 6, backend), hosts).map(([drawn, numbers]) =>
   drawn.map((pod, i) => {

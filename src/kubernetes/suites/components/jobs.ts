@@ -5,11 +5,12 @@ import { merged, weighted } from "../../../engine/generators/arbitrary.ts";
 import { type Arbitrary, fc } from "../../../engine/harness/suite/fast-check.ts";
 import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
 import { stubUid } from "../../cluster/system/stub-api.ts";
+import { type Drawn, listOf, mixture } from "../shared/draws.ts";
 import { objectRef } from "../shared/episode.ts";
 import { failurePolicy, indexedSpec } from "../shared/features/batch/jobs.ts";
 import { overlay } from "../shared/overlay.ts";
 import { anyOf, changing, deleting, patching } from "./changes.ts";
-import { ago, type Component, type Inputs, listOf, ofKind, oneOf, withProbability } from "./component.ts";
+import { ago, type Component, type Inputs, ofKind, oneOf, withProbability } from "./component.ts";
 import { withConnectionFaults } from "./connection-faults.ts";
 import { withMalformedCounts, withUntimedConditions } from "./malformed.ts";
 import { LABELS, membership, ownerMetadata, podChange } from "./pods.ts";
@@ -53,11 +54,11 @@ const completions = fc.oneof(plainSpec, countedSpec, countedSpec, indexedSpec, i
 const perIndex = fc.tuple(merged(indexedSpec, indexLimits), fc.constant("Never"));
 
 /** Generates the fields of a Job's spec that depend on each other, with the restart policy that they allow. */
-const policies = fc.oneof(
-  { weight: 2, arbitrary: fc.tuple(completions, fc.constant("Never")) },
-  { weight: 3, arbitrary: fc.tuple(completions, fc.constant("OnFailure")) },
-  { weight: 2, arbitrary: fc.tuple(merged(completions, failurePolicy()), fc.constant("Never")) },
-  { weight: 3, arbitrary: perIndex },
+const policies = mixture(
+  [2, fc.tuple(completions, fc.constant("Never"))],
+  [3, fc.tuple(completions, fc.constant("OnFailure"))],
+  [2, fc.tuple(merged(completions, failurePolicy()), fc.constant("Never"))],
+  [3, perIndex],
 );
 
 const options = merged(
@@ -95,7 +96,7 @@ const pod = fc.record({
   isLikeOthers: weighted([2, true], [1, false]),
 });
 
-type PodChoices = typeof pod extends Arbitrary<infer C> ? C : never;
+type PodChoices = Drawn<typeof pod>;
 
 const PHASES: Readonly<Record<string, string>> = {
   unscheduled: "Pending",
@@ -187,13 +188,13 @@ const choices = fc.record({
   /** The numbers of pods that were counted and are gone. */
   gone: fc.record({ succeeded: weighted([4, 0], [1, 1], [1, 2]), failed: weighted([4, 0], [1, 1], [1, 2]) }),
   /** The outcome that the status has recorded for each index. A few Jobs have nearly all their outcomes. */
-  outcomes: fc.oneof(
-    { weight: 6, arbitrary: listOf(weighted([12, "open"], [2, "completed"], [1, "failed"]), 9, 9) },
-    { weight: 1, arbitrary: listOf(weighted([1, "open"], [5, "completed"], [2, "failed"]), 9, 9) },
+  outcomes: mixture(
+    [6, listOf(weighted([12, "open"], [2, "completed"], [1, "failed"]), 9)],
+    [1, listOf(weighted([1, "open"], [5, "completed"], [2, "failed"]), 9)],
   ),
 });
 
-type Choices = typeof choices extends Arbitrary<infer C> ? C : never;
+type Choices = Drawn<typeof choices>;
 
 function podOf(pod: PodChoices, position: number, { spec }: Job): ManifestSpec {
   const { restartPolicy = "" } = spec.template.spec;

@@ -3,11 +3,12 @@ import * as keys from "../../../../models/machinery/well-known.ts";
 import { weighted } from "../../../engine/generators/arbitrary.ts";
 import { type Arbitrary, fc } from "../../../engine/harness/suite/fast-check.ts";
 import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
+import { listOf, mixture } from "../shared/draws.ts";
 import { objectRef } from "../shared/episode.ts";
 import { type Action, barePod, HOLD } from "../shared/features/lifecycle/actions.ts";
 import { KEYS, otherEffect, tolerationOf } from "../shared/features/lifecycle/taints.ts";
 import { applying, changes, deleting, patching, reporting } from "./changes.ts";
-import { ago, type Component, listOf, ofKind, oneOf, withProbability } from "./component.ts";
+import { ago, type Component, ofKind, oneOf, withProbability } from "./component.ts";
 import { somePods } from "./pods.ts";
 
 const FIRST_POD = objectRef("pods", "default", "web-1");
@@ -89,10 +90,10 @@ const successor: Action = (atMs) => [
   ...applying(barePod({ name: FIRST_POD.name }, { nodeName: "node-1" }))(atMs),
 ];
 
-const taintChange = fc.oneof(
-  { weight: 6, arbitrary: fc.tuple(anyNode, taints).map(([node, taints]) => patching(node, { spec: { taints } })) },
-  { weight: 1, arbitrary: anyNode.map((node) => deleting(node)) },
-  { weight: 1, arbitrary: fc.constant(successor) },
+const taintChange = mixture(
+  [6, fc.tuple(anyNode, taints).map(([node, taints]) => patching(node, { spec: { taints } }))],
+  [1, anyNode.map((node) => deleting(node))],
+  [1, fc.constant(successor)],
 );
 
 /** Pods with tolerations of any length, on nodes whose taints change. */
@@ -101,7 +102,7 @@ export const TAINT_EVICTION: Component = {
   durationMs: 8100,
   inputs: fc
     .tuple(
-      listOf(taints, 2, 2),
+      listOf(taints, 2),
       // A new taint under a long toleration would often meet the known finding `shorter-toleration-is-ignored`.
       fc.oneof(fc.tuple(tolerating(60), fc.constant([])), fc.tuple(tolerating(3), changes(taintChange, 3))),
     )
@@ -168,17 +169,11 @@ const HEARTBEATS = {
   workload: [2000, 4000, 6000, 8000].flatMap((atMs) => patching(LEASE, renewedAt(atMs))(atMs)),
 };
 
-const healthChange = fc.oneof(
-  {
-    weight: 5,
-    arbitrary: fc.tuple(anyNode, conditions(ago(0))).map(([node, conditions]) => reporting(node, { conditions })),
-  },
-  { weight: 1, arbitrary: anyNode.map((node) => deleting(node)) },
-  { weight: 1, arbitrary: anyNode.map((node) => patching(node, { spec: { unschedulable: true } })) },
-  {
-    weight: 2,
-    arbitrary: fc.constant(reporting(FIRST_POD, { conditions: [{ type: "Ready", status: "True" }] })),
-  },
+const healthChange = mixture(
+  [5, fc.tuple(anyNode, conditions(ago(0))).map(([node, conditions]) => reporting(node, { conditions }))],
+  [1, anyNode.map((node) => deleting(node))],
+  [1, anyNode.map((node) => patching(node, { spec: { unschedulable: true } }))],
+  [2, fc.constant(reporting(FIRST_POD, { conditions: [{ type: "Ready", status: "True" }] }))],
 );
 
 /** Nodes whose taints may not match their conditions. With a short grace period, some fall silent during the run. */

@@ -4,11 +4,12 @@ import { type Arbitrary, fc } from "../../../engine/harness/suite/fast-check.ts"
 import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
 import { asKubeObject } from "../../cluster/system/requests.ts";
 import { stubUid } from "../../cluster/system/stub-api.ts";
+import { listOf, mixture, oneIn } from "../shared/draws.ts";
 import { type Action, HOLD, propagation } from "../shared/features/lifecycle/actions.ts";
 import { anyMember, type Member, referenceTo } from "../shared/features/lifecycle/owners.ts";
 import { overlay } from "../shared/overlay.ts";
 import { applying, changeTime, deleting, inOrder, patching } from "./changes.ts";
-import { ago, type Component, few, listOf } from "./component.ts";
+import { ago, type Component, few } from "./component.ts";
 import { allowingConnectionFaults, missingEvents } from "./connection-faults.ts";
 
 const INDEXES = [0, 1, 2, 3];
@@ -52,24 +53,23 @@ function referenceOf(members: readonly Member[], [owner, blockOwnerDeletion, wro
   return { ...reference, ...wrong, ...("uid" in wrong && { uid: `earlier-${ref.name}` }) };
 }
 
-/** Generates a change as a function of the graph's objects. */
-const change: Arbitrary<(members: readonly Member[]) => Action> = fc.oneof(
-  {
-    weight: 3,
-    arbitrary: fc.tuple(weighted([4, 0], [2, 1], [1, 2]), propagation).map(
-      ([at, policy]) =>
-        (members: readonly Member[]) =>
-          deleting(members[at]!.ref, { propagation: policy }),
-    ),
-  },
-  ...INDEXES.slice(1, 3).map((at) => ({
-    weight: 1,
-    arbitrary: edges(at).map((drawn) => (members: readonly Member[]) => {
-      const ownerReferences = drawn.map((edge) => referenceOf(members, edge));
-      return patching(members[at]!.ref, { metadata: { ownerReferences } });
-    }),
-  })),
+/** A change as a function of the graph's objects. */
+type Change = (members: readonly Member[]) => Action;
+
+const deletion: Arbitrary<Change> = fc.tuple(weighted([4, 0], [2, 1], [1, 2]), propagation).map(
+  ([at, policy]) =>
+    (members) =>
+      deleting(members[at]!.ref, { propagation: policy }),
 );
+
+function ownerChange(at: number): Arbitrary<Change> {
+  return edges(at).map((drawn) => (members) => {
+    const ownerReferences = drawn.map((edge) => referenceOf(members, edge));
+    return patching(members[at]!.ref, { metadata: { ownerReferences } });
+  });
+}
+
+const change = mixture([3, deletion], [1, ownerChange(1)], [1, ownerChange(2)]);
 
 /** When objects get a transient owner. Its creation at 300 ms must have ended, so that its UID can be looked up. */
 const ADOPTION_MS = 330;
@@ -133,7 +133,7 @@ export const GARBAGE_COLLECTOR: Component = allowingConnectionFaults({
       members: fc.tuple(...INDEXES.map((at) => anyMember(`part-${at + 1}`, at === 0))),
       parts: fc.tuple(...INDEXES.map((at) => fc.tuple(stage(at === 0), edges(at)))),
       later: listOf(fc.tuple(changeTime, change), 0, 2),
-      unobserved: fc.oneof({ weight: 3, arbitrary: fc.constant(null) }, { weight: 1, arbitrary: transient }),
+      unobserved: oneIn(4, transient, null),
     })
     .map(({ members, parts, later, unobserved }) => {
       const objects = parts.flatMap(([metadata, drawn], at): ManifestSpec[] => {

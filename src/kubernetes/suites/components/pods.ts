@@ -5,11 +5,12 @@ import { DELETION_COST_ANNOTATION } from "../../../../models/machinery/well-know
 import { mostly, weighted } from "../../../engine/generators/arbitrary.ts";
 import { type Arbitrary, fc } from "../../../engine/harness/suite/fast-check.ts";
 import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
+import { type Drawn, listOf } from "../shared/draws.ts";
 import { objectRef } from "../shared/episode.ts";
 import { type Action, HOLD, type ObjectRef } from "../shared/features/lifecycle/actions.ts";
 import { overlay } from "../shared/overlay.ts";
 import { anyOf, type Change, deleting, patching, reporting } from "./changes.ts";
-import { ago, controlledBy, listOf, oneOf, withProbability } from "./component.ts";
+import { ago, controlledBy, oneOf, withProbability } from "./component.ts";
 
 export const LABELS = { app: "web" };
 
@@ -76,7 +77,7 @@ const stage = fc.record({
   ),
 });
 
-type Stage = typeof stage extends Arbitrary<infer S> ? S : never;
+type Stage = Drawn<typeof stage>;
 
 /** The choices that make a pod available. */
 const AVAILABLE: Partial<Stage> = { phase: "Running", node: "node-1", isReady: true, ages: [4000, 310], deletion: {} };

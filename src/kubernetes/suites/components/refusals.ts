@@ -2,6 +2,7 @@
 import { weighted } from "../../../engine/generators/arbitrary.ts";
 import { type Arbitrary, fc } from "../../../engine/harness/suite/fast-check.ts";
 import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
+import { mixture } from "../shared/draws.ts";
 import { objectRef } from "../shared/episode.ts";
 import { namespaced } from "../shared/features/admission/policies.ts";
 import { deleting, inOrder } from "./changes.ts";
@@ -37,10 +38,10 @@ export function withRefusals(inputs: Arbitrary<Inputs>, ...resources: readonly s
       objects: [quotaOf(resource, room)],
       workload: inOrder(isLifted ? [[30, deleting(QUOTA)]] : []),
     }));
-  const refusal = fc.oneof(
-    { weight: 24, arbitrary: fc.constant({ objects: [], workload: [] }) },
-    { weight: 5, arbitrary: quota },
-    { weight: 1, arbitrary: fc.constant({ objects: [TERMINATING_NAMESPACE], workload: [] }) },
+  const refusal = mixture(
+    [24, fc.constant({ objects: [], workload: [] })],
+    [5, quota],
+    [1, fc.constant({ objects: [TERMINATING_NAMESPACE], workload: [] })],
   );
   return fc.tuple(inputs, refusal).map(([own, { objects, workload }]) => ({
     ...own,

@@ -5,8 +5,9 @@
 import { weighted } from "../../../engine/generators/arbitrary.ts";
 import { type Arbitrary, fc } from "../../../engine/harness/suite/fast-check.ts";
 import type { Fault } from "../../../engine/simulator/faults.ts";
+import { listOf, mixture } from "../shared/draws.ts";
 import { overlay } from "../shared/overlay.ts";
-import { type Component, type Inputs, listOf, oneOf, withProbability } from "./component.ts";
+import { type Component, type Inputs, oneOf, withProbability } from "./component.ts";
 import { fromApi, toApi, withConnectionFaults } from "./connection-faults.ts";
 import { ASPECTS, clusterShape, clusterWith, FIRST_DECISIONS } from "./scheduler.ts";
 import { anyEdit, EDITS, inputsOf, NO_GRACE, type TimedEdit } from "./scheduler-edits.ts";
@@ -15,13 +16,13 @@ import { SCHEDULING_QUEUE } from "./scheduling-queue.ts";
 const { newWaitingPod, anyPodGone, ownLabels, newNode, emptyNode, nodeGone, nodeReplaced, cordon, zone, allocatable } =
   EDITS;
 
-const edit = fc.oneof(
-  { weight: 5, arbitrary: newWaitingPod },
-  { weight: 4, arbitrary: anyPodGone },
-  { weight: 1, arbitrary: ownLabels },
-  { weight: 3, arbitrary: fc.oneof(newNode, emptyNode, nodeGone, nodeReplaced) },
-  { weight: 3, arbitrary: fc.oneof(cordon, zone, allocatable) },
-  { weight: 4, arbitrary: anyEdit },
+const edit = mixture(
+  [5, newWaitingPod],
+  [4, anyPodGone],
+  [1, ownLabels],
+  [3, fc.oneof(newNode, emptyNode, nodeGone, nodeReplaced)],
+  [3, fc.oneof(cordon, zone, allocatable)],
+  [4, anyEdit],
 );
 
 /** Generates the time since the last edit: within the attempts that it has caused, within a backoff, or after one. */

@@ -4,9 +4,10 @@
  */
 import * as keys from "../../../../models/machinery/well-known.ts";
 import { type Arbitrary, fc } from "../../../engine/harness/suite/fast-check.ts";
+import { listOf, mixture } from "../shared/draws.ts";
 import { barePod } from "../shared/features/lifecycle/actions.ts";
 import { csiNode } from "../shared/features/scheduling/volumes.ts";
-import { few, listOf, oneOf, withProbability } from "./component.ts";
+import { few, oneOf, withProbability } from "./component.ts";
 import { type Aspect, inContainer, inSpec, NODE, topologyKey } from "./scheduler.ts";
 import { CSI_DRIVERS, mounting } from "./scheduler-volumes.ts";
 
@@ -24,7 +25,7 @@ function requiring(side: string, labelSelector: object): Arbitrary<object> {
   const term = (chosen: object) => topologyKey.map((key) => ({ topologyKey: key, labelSelector: chosen }));
   const further = fc.oneof(term({ matchLabels: { tier: "x" } }), term({}));
   const usual = term(labelSelector);
-  const terms = fc.oneof({ weight: 4, arbitrary: few(usual) }, fc.tuple(usual, further), fc.tuple(further, usual));
+  const terms = mixture([4, few(usual)], [1, fc.tuple(usual, further)], [1, fc.tuple(further, usual)]);
   return inSpec(
     terms.map((list) => ({ affinity: { [side]: { requiredDuringSchedulingIgnoredDuringExecution: list } } })),
   );
@@ -100,7 +101,7 @@ export const OBSTACLES = {
   boundClaims: { waitingPod: mounting("bound", 1) },
   delayedClaims: { waitingPod: mounting("delayed", 1) },
   volumeLimits: {
-    objects: listOf(fc.nat(1), 3, 3).map((counts) =>
+    objects: listOf(fc.nat(1), 3).map((counts) =>
       counts.map((count, i) => csiNode(`node-${i + 1}`, count, CSI_DRIVERS)),
     ),
   },

@@ -2,7 +2,8 @@
 import * as keys from "../../../../models/machinery/well-known.ts";
 import { merged } from "../../../engine/generators/arbitrary.ts";
 import { fc } from "../../../engine/harness/suite/fast-check.ts";
-import { few, fewParts, listOf, oneOf, withProbability } from "./component.ts";
+import { listOf, mixture } from "../shared/draws.ts";
+import { few, fewParts, oneOf, withProbability } from "./component.ts";
 import type { Aspect } from "./scheduler.ts";
 
 const CSI_DRIVER = "csi.example.com";
@@ -32,10 +33,10 @@ const nodePlace = merged(
 ).map((labels) => ({ metadata: { labels } }));
 
 /** Generates the part of a volume that ties it to a place: a node affinity, a label, or nothing. */
-const place = fc.oneof(
-  { weight: 2, arbitrary: anyZone.map(affinityTo) },
-  { weight: 2, arbitrary: fc.record({ labels: fewParts(placeLabel) }) },
-  fc.constant({}),
+const place = mixture(
+  [2, anyZone.map(affinityTo)],
+  [2, fc.record({ labels: fewParts(placeLabel) })],
+  [1, fc.constant({})],
 );
 
 function affinityTo(zone: string): object {
@@ -78,7 +79,6 @@ export function mounting(prefix: string, share = 0.5) {
 const boundClaims = listOf(
   fc.tuple(place, fc.constantFrom("ReadWriteOnce", "ReadWriteOncePod"), fc.constantFrom(CSI_DRIVER, ...CSI_DRIVERS)),
   2,
-  2,
 ).map((all) =>
   all.flatMap(([where, mode, driver], i) => {
     const name = `bound-${i}`;
@@ -117,7 +117,7 @@ const delayedClaims = fc
   .tuple(
     fc.constantFrom(keys.NO_PROVISIONER, keys.NO_PROVISIONER, CSI_DRIVER),
     withProbability(0.5, fc.record({ allowedTopologies: few(topology, (one) => one.matchLabelExpressions.length) })),
-    listOf(fc.tuple(size, modes), 2, 2),
+    listOf(fc.tuple(size, modes), 2),
     listOf(fc.tuple(place, size, modes), 0, 3),
   )
   .map(([provisioner, confinement, claims, volumes]) => {
@@ -149,7 +149,7 @@ const capacity = merged(
 /** Claims without volumes, whose provisioner is an in-tree plugin or a driver that publishes its free capacity. */
 export const PROVISIONED_CLAIMS: Aspect = {
   objects: fc
-    .tuple(fc.constantFrom(CSI_DRIVER, CSI_DRIVER, IN_TREE_PROVISIONER), listOf(size, 2, 2), few(capacity))
+    .tuple(fc.constantFrom(CSI_DRIVER, CSI_DRIVER, IN_TREE_PROVISIONER), listOf(size, 2), few(capacity))
     .map(([provisioner, sizes, capacities]) => [
       delayedClass(provisioner),
       storageObject("CSIDriver", CSI_DRIVER, { spec: { storageCapacity: true } }),

@@ -8,8 +8,9 @@ import { merged } from "../../../engine/generators/arbitrary.ts";
 import { type Arbitrary, fc } from "../../../engine/harness/suite/fast-check.ts";
 import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
 import { asKubeObject } from "../../cluster/system/requests.ts";
+import { listOf, mixture, oneIn } from "../shared/draws.ts";
 import { overlay } from "../shared/overlay.ts";
-import { ago, type Component, few, fewParts, listOf, oneOf, withProbability } from "./component.ts";
+import { ago, type Component, few, fewParts, oneOf, withProbability } from "./component.ts";
 import { withResources } from "./resizes.ts";
 import { VOLUME_ASPECTS } from "./scheduler-volumes.ts";
 
@@ -38,17 +39,17 @@ const labels = merged(fc.record({ app }), withProbability(0.4, fc.record({ tier:
 export const topologyKey = fc.constantFrom(keys.HOSTNAME_LABEL, keys.ZONE_LABEL);
 const weight = fc.constantFrom(1, 30, 100);
 
-const selector = fc.oneof(
-  { weight: 6, arbitrary: app.map((name) => ({ matchLabels: { app: name } })) },
-  {
-    weight: 2,
-    arbitrary: oneOf(
+const selector = mixture(
+  [6, app.map((name) => ({ matchLabels: { app: name } }))],
+  [
+    2,
+    oneOf(
       { matchExpressions: [{ key: "app", operator: "NotIn", values: ["b"] }] },
       { matchExpressions: [{ key: "app", operator: "In", values: ["a", "b"] }] },
       { matchExpressions: [{ key: "app", operator: "Exists" }] },
       {},
     ),
-  },
+  ],
 );
 
 const requests = optional({
@@ -425,7 +426,7 @@ export function clusterWith(
   nodeCount: number,
   { crowdedOneIn = 2, waitingMax = 5 } = {},
 ): Arbitrary<readonly ManifestSpec[]> {
-  const spare = listOf(fc.constantFrom(-1, 0, 0, 0, 0, 1, 1), nodeCount, nodeCount);
+  const spare = listOf(fc.constantFrom(-1, 0, 0, 0, 0, 1, 1), nodeCount);
   const runningParts = aspects.flatMap(({ runningPod }) => runningPod ?? []);
   const waitingParts = aspects.flatMap(({ waitingPod }) => waitingPod ?? []);
   const podParts = [labels.map((own) => ({ metadata: { labels: own } })), ...aspects.flatMap(({ pod }) => pod ?? [])];
@@ -435,11 +436,11 @@ export function clusterWith(
     .tuple(fc.tuple(running(nodeCount), ...podParts, ...runningParts), ...aspects.flatMap(({ report }) => report ?? []))
     .map(([parts, ...reports]) => [reports.reduce((pod, report) => report(pod), joined([POD, ...parts]))]);
   const runningPods = aspects.some(({ isDense }) => isDense)
-    ? listOf(runningPod, 3 * nodeCount, 3 * nodeCount).map((all) =>
+    ? listOf(runningPod, 3 * nodeCount).map((all) =>
         all.map((parts, i) => [...parts, { spec: { nodeName: `node-${(i % nodeCount) + 1}` } }]),
       )
     : listOf(runningPod, 1, 2 * nodeCount);
-  const nodes = listOf(fc.tuple(zone, ...aspects.flatMap(({ node }) => node ?? [])), nodeCount, nodeCount).map((all) =>
+  const nodes = listOf(fc.tuple(zone, ...aspects.flatMap(({ node }) => node ?? [])), nodeCount).map((all) =>
     all.map(([inZone, ...parts], i) => {
       const name = `node-${i + 1}`;
       const metadata = { name, labels: { [keys.HOSTNAME_LABEL]: name, [keys.ZONE_LABEL]: inZone } };
@@ -448,7 +449,7 @@ export function clusterWith(
   );
   return fc
     .tuple(
-      fc.oneof({ weight: crowdedOneIn - 1, arbitrary: fc.constant(null) }, { weight: 1, arbitrary: spare }),
+      oneIn(crowdedOneIn, spare, null),
       nodes,
       runningPods.map(named("running")),
       listOf(fc.tuple(waiting(nodeCount), ...podParts, ...waitingParts), 2, waitingMax).map(named("waiting")),

@@ -4,9 +4,10 @@
  */
 import { weighted } from "../../../engine/generators/arbitrary.ts";
 import { fc } from "../../../engine/harness/suite/fast-check.ts";
+import { listOf, mixture } from "../shared/draws.ts";
 import { overlay } from "../shared/overlay.ts";
 import { LAST_CHANGE_MS } from "./changes.ts";
-import { type Component, listOf, oneOf } from "./component.ts";
+import { type Component, oneOf } from "./component.ts";
 import { TERMINATING_NAMESPACE } from "./refusals.ts";
 import { withResources } from "./resizes.ts";
 import { ASPECTS, type Aspect, clusterWith } from "./scheduler.ts";
@@ -86,7 +87,7 @@ export const SCHEDULING_QUEUE: Component = {
     .tuple(situation, weighted([4, [NO_PREEMPTION]], [1, []], [1, [NO_GRACE]]), weighted([3, 1], [3, 2], [1, 3]))
     .chain(([[own, ...remedies], priorities, nodes]) => {
       const remedy = fc.oneof(...remedies.map((name) => EDITS[name]));
-      const change = fc.oneof({ weight: 5, arbitrary: remedy }, { weight: 1, arbitrary: anyEdit });
+      const change = mixture([5, remedy], [1, anyEdit]);
       return fc.tuple(
         clusterWith([...own, ...priorities], nodes, { crowdedOneIn: 8, waitingMax: 3 }),
         listOf(fc.tuple(changeTime, change, fc.nat(5)), 1, 3),

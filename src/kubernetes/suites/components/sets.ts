@@ -8,20 +8,11 @@ import { type Arbitrary, fc } from "../../../engine/harness/suite/fast-check.ts"
 import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
 import { asKubeObject } from "../../cluster/system/requests.ts";
 import { asStored } from "../../cluster/system/stub-api.ts";
+import { listOf } from "../shared/draws.ts";
 import { objectRef } from "../shared/episode.ts";
 import { overlay } from "../shared/overlay.ts";
 import { anyOf, applying, changing, deleting, patching } from "./changes.ts";
-import {
-  ago,
-  type Component,
-  controlledBy,
-  few,
-  fewParts,
-  listOf,
-  ofKind,
-  oneOf,
-  withProbability,
-} from "./component.ts";
+import { ago, type Component, controlledBy, few, fewParts, ofKind, oneOf, withProbability } from "./component.ts";
 import { withConnectionFaults } from "./connection-faults.ts";
 import { LABELS, membership, ownerMetadata, podChange, somePods, TEMPLATE, workloadChange } from "./pods.ts";
 import { withRefusals } from "./refusals.ts";
@@ -104,7 +95,7 @@ const revisionsBehind = weighted([4, 0], [4, 1], [1, 2]);
 const revisionAt = (letters: string, behind: number) => `web-r${Math.max(1, letters.length - behind)}`;
 
 /** Generates one value for each pod that a set can have. */
-const forEachPod = <T>(value: Arbitrary<T>) => listOf(value, 5, 5);
+const forEachPod = <T>(value: Arbitrary<T>) => listOf(value, 5);
 
 const retention = fc.constantFrom("Retain", "Delete");
 const CLAIM = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } };

@@ -5,10 +5,11 @@ import { weighted } from "../../../engine/generators/arbitrary.ts";
 import { type Arbitrary, fc } from "../../../engine/harness/suite/fast-check.ts";
 import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
 import { stubUid } from "../../cluster/system/stub-api.ts";
+import { listOf } from "../shared/draws.ts";
 import { objectRef } from "../shared/episode.ts";
 import { overlay } from "../shared/overlay.ts";
 import { changes, deleting, patching, reporting } from "./changes.ts";
-import { ago, type Component, controlledBy, listOf, ofKind, oneOf, withProbability } from "./component.ts";
+import { ago, type Component, controlledBy, ofKind, oneOf, withProbability } from "./component.ts";
 import { anyNode, nodeChange, nodeOf, nodeState } from "./nodes.ts";
 import { somePods } from "./pods.ts";
 

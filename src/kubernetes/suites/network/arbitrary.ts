@@ -13,6 +13,7 @@ import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
 import type { WorkloadKind } from "../../cluster/scenario/workload-plan.ts";
 import { topologyOf } from "../../cluster/system/process-ids.ts";
 import type { Area } from "../shared/areas.ts";
+import { listOf } from "../shared/draws.ts";
 import { withEarlyEnds } from "../shared/early-end.ts";
 import type { ClusterEpisode } from "../shared/episode.ts";
 import { SERVING_KINDS } from "../shared/features/feature.ts";
@@ -137,7 +138,7 @@ function withTraffic(base: ClusterScenario, profile: Profile, isGiven: boolean):
       const cast = topologyOf({ ...base.system, traffic: true });
       const podAddresses = firstPodAddresses(ranges, nodes);
       const context = { cast, chaosMs: base.phases.chaosMs, services, backends, podAddresses };
-      const changes = () => fc.array(networkEpisode(["serviceChanges"], context), { minLength: 3, maxLength: 3 });
+      const changes = () => listOf(networkEpisode(["serviceChanges"], context), 3);
       const lengths = { minLength: profile.episodesMax, maxLength: 2 * profile.episodesMax };
       return fc
         .record({

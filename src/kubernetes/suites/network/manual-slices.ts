@@ -10,6 +10,7 @@ import {
 import { weighted } from "../../../engine/generators/arbitrary.ts";
 import { type Arbitrary, fc } from "../../../engine/harness/suite/fast-check.ts";
 import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
+import { listOf } from "../shared/draws.ts";
 import { drawEpisode, type EpisodeGenerator, episodeStart, kubectl, objectRef } from "../shared/episode.ts";
 import type { NetworkEpisodeContext } from "./services.ts";
 
@@ -93,7 +94,7 @@ export const manualSlices: EpisodeGenerator<NetworkEpisodeContext> = (context) =
     atMs: episodeStart(context, 15_000),
     spec: serviceSpec,
     places: fc.tuple(...MANUAL_ADDRESSES.map((address, i) => placeOf(address, i, context.cast.nodes))),
-    versions: fc.array(version, { minLength: 6, maxLength: 6 }),
+    versions: listOf(version, 6),
     everyMs: fc.constantFrom(1200, 2500),
     handedOver: fc.constantFrom(null, null, 2, 4),
   }).map(({ atMs, spec, places, versions, everyMs, handedOver }) => {

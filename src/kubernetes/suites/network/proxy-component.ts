@@ -5,8 +5,9 @@ import { type Arbitrary, fc } from "../../../engine/harness/suite/fast-check.ts"
 import type { TrafficPlanSpec } from "../../cluster/scenario/network.ts";
 import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
 import { changes, deleting, patching, reporting } from "../components/changes.ts";
-import { type Component, listOf, ofKind, oneOf, withProbability } from "../components/component.ts";
+import { type Component, ofKind, oneOf, withProbability } from "../components/component.ts";
 import { SERVICE, SLICE, zone, zonedNode } from "../components/endpoints.ts";
+import { listOf } from "../shared/draws.ts";
 import { objectRef } from "../shared/episode.ts";
 import type { Action } from "../shared/features/lifecycle/actions.ts";
 import { overlay } from "../shared/overlay.ts";

@@ -3,6 +3,7 @@ import { type Arbitrary, fc } from "../../../engine/harness/suite/fast-check.ts"
 import type { TrafficPlanSpec } from "../../cluster/scenario/network.ts";
 import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
 import type { Topology } from "../../cluster/system/process-ids.ts";
+import { listOf } from "../shared/draws.ts";
 
 /** The parameters of a generated service. */
 export interface ServicePlan {
@@ -71,9 +72,7 @@ export function servicePlansFor(apps: readonly string[]): Arbitrary<readonly Ser
     sources: weighted<ServicePlan["sources"]>([4, "all"], [1, "outside"], [1, "nobody"]),
     chosen: weighted([4, true], [1, false]),
   });
-  return fc
-    .array(one, { minLength: 2, maxLength: 3, size: "max" })
-    .map((list) => list.map((made, index) => ({ ...made, index, name: `s${index + 1}` })));
+  return listOf(one, 2, 3).map((list) => list.map((made, index) => ({ ...made, index, name: `s${index + 1}` })));
 }
 
 export const trafficShape: Arbitrary<TrafficShape> = fc.record({

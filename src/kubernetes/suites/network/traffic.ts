@@ -5,6 +5,7 @@
 
 import { type Arbitrary, fc } from "../../../engine/harness/suite/fast-check.ts";
 import type { NetworkSystem, TrafficPlanSpec } from "../../cluster/scenario/network.ts";
+import { sampleOf } from "../shared/draws.ts";
 import { MANUAL_ADDRESSES, MANUAL_SERVICE } from "./manual-slices.ts";
 import {
   externalTrafficPlans,
@@ -41,18 +42,18 @@ export function trafficFor(context: NetworkEpisodeContext): Arbitrary<TrafficPla
       services.flatMap((service, i) => (isFor(service) ? of(service, shapes[i]!) : []));
     // Only under the policy Local does a node treat its own clients differently from those outside.
     const fromNodes = [true, false].map((isLocal) =>
-      some(
+      sampleOf(
         plansOf(externalTrafficPlans, ({ externalLocal }) => externalLocal === isLocal),
         isLocal ? 4 : 1,
       ),
     );
     return fc
       .tuple(
-        some(plansOf(nodeTrafficPlans), 3),
+        sampleOf(plansOf(nodeTrafficPlans), 3),
         fc.tuple(...fromNodes),
-        some(plansOf(externalTrafficPlans), 5),
-        some(lookupsFor(context), 8),
-        some(oddLookupsFor(context), 6),
+        sampleOf(plansOf(externalTrafficPlans), 5),
+        sampleOf(lookupsFor(context), 8),
+        sampleOf(oddLookupsFor(context), 6),
       )
       .map(([named, external, fromOutside, lookups, odd]) => ({
         onNodes: [...named.slice(0, 1), ...named.slice(1).map(short(8)), ...external.flat().map(short(4))],
@@ -64,11 +65,6 @@ export function trafficFor(context: NetworkEpisodeContext): Arbitrary<TrafficPla
         ],
       }));
   });
-}
-
-function some<T>(values: readonly T[], count: number): Arbitrary<readonly T[]> {
-  const length = Math.min(count, values.length);
-  return fc.shuffledSubarray([...values], { minLength: length, maxLength: length });
 }
 
 function lookupPlan(lookup: Lookup, i: number): TrafficPlanSpec {

@@ -15,6 +15,7 @@ import type { ClusterOperation } from "../../cluster/scenario/operations.ts";
 import type { ClusterSpec } from "../../cluster/scenario/schema.ts";
 import type { WorkloadPlan } from "../../cluster/scenario/workload-plan.ts";
 import { hostsOf, KUBECTL, type Topology, topologyOf } from "../../cluster/system/process-ids.ts";
+import { listOf, mixture } from "./draws.ts";
 import {
   type ClusterEpisode,
   type ClusterEpisodeContext,
@@ -98,16 +99,19 @@ export function withFaultsAndOperations(
       disk,
       skewMaxUs: fc.constantFrom(0, 0, 1_000_000),
       workload: changes(operations, context, profile.operationsMax),
-      perturbed: fc.subarray([...PERTURBATION_KINDS], { minLength: 1 }).chain((kinds) =>
-        fc.array(fc.oneof(perturbedChange(operations, kinds, context), ...perturbedSteps(steps, kinds, context)), {
-          maxLength: 2 * profile.episodesMax,
-          size: "max",
-        }),
-      ),
+      perturbed: fc
+        .subarray([...PERTURBATION_KINDS], { minLength: 1 })
+        .chain((kinds) =>
+          listOf(
+            fc.oneof(perturbedChange(operations, kinds, context), ...perturbedSteps(steps, kinds, context)),
+            0,
+            2 * profile.episodesMax,
+          ),
+        ),
       faults: faultListArbitrary(faultKinds, faultContext(context, isShort), profile.faultsMax),
-      episodes: fc
-        .array(episodeIn(context), { maxLength: profile.episodesMax, size: "max" })
-        .map((drawn) => (episode === undefined ? drawn : [episode, ...drawn])),
+      episodes: listOf(episodeIn(context), 0, profile.episodesMax).map((drawn) =>
+        episode === undefined ? drawn : [episode, ...drawn],
+      ),
       stayDown: stayDown(context.cast),
       required: chaos.requiredEpisode?.(context) ?? EMPTY_EPISODE,
     }),
@@ -137,7 +141,7 @@ function changes(kinds: readonly OperationKind[], context: ClusterEpisodeContext
   const one = fc
     .tuple(episodeStart(context, 0), changeArbitrary(kinds, context))
     .map(([atMs, change]) => change.map((operation) => ({ ...operation, atMs: atMs + operation.atMs })));
-  return fc.array(one, { maxLength, size: "max" }).map((list) => list.flat());
+  return listOf(one, 0, maxLength).map((list) => list.flat());
 }
 
 /**
@@ -229,11 +233,11 @@ function faultContext({ chaosMs, cast }: ClusterEpisodeContext, isShort: boolean
     // Faults last up to six times as long as this.
     electionTimeoutMs: isShort ? 2500 : 15_000,
     processes: [...hostsOf(cast)],
-    target: fc.oneof(
-      { weight: 3, arbitrary: fc.constantFrom("leader", "api", "managerLeader", "schedulerLeader", "busyKubelet") },
-      { weight: 3, arbitrary: onMasters },
-      { weight: 2, arbitrary: fc.constantFrom(...kubelets, ...runtimes) },
-      { weight: 3, arbitrary: fc.constantFrom(...nodes, ...masters) },
+    target: mixture(
+      [3, fc.constantFrom("leader", "api", "managerLeader", "schedulerLeader", "busyKubelet")],
+      [3, onMasters],
+      [2, fc.constantFrom(...kubelets, ...runtimes)],
+      [3, fc.constantFrom(...nodes, ...masters)],
     ),
     diskTarget: fc.constantFrom("leader", ...members),
     points: POINTS,

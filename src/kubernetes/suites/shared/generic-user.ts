@@ -7,6 +7,7 @@ import { type Arbitrary, fc } from "../../../engine/harness/suite/fast-check.ts"
 import type { ClusterOperation } from "../../cluster/scenario/operations.ts";
 import type { ClusterScenario } from "../../cluster/scenario/scenario.ts";
 import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
+import { listOf, mixture } from "./draws.ts";
 import { episodeStart } from "./episode.ts";
 import { SESSIONS } from "./operations.ts";
 
@@ -32,11 +33,7 @@ const PATCHES: Readonly<Record<string, readonly ManifestSpec[]>> = {
 const position = (max: number) => fc.nat(max).map((number) => `*${number}`);
 
 /** The resource of an action: any that has objects. Pods and their claims matter to the most controllers. */
-const anyResource = fc.oneof(
-  { weight: 4, arbitrary: position(59) },
-  { weight: 2, arbitrary: fc.constant("pods") },
-  { weight: 1, arbitrary: fc.constant("persistentvolumeclaims") },
-);
+const anyResource = mixture([4, position(59)], [2, fc.constant("pods")], [1, fc.constant("persistentvolumeclaims")]);
 
 const patching = (resource: Arbitrary<string>, patches: readonly ManifestSpec[]) =>
   fc.record({ kind: fc.constant("patch"), resource, type: fc.constant("merge"), patch: fc.constantFrom(...patches) });
@@ -47,14 +44,11 @@ const deleting = (resource: Arbitrary<string>, propagation: Arbitrary<string>) =
 /** The resources that have dependents, for whose deletion the propagation policy matters. */
 const owning = fc.constantFrom("deployments", "replicasets", "statefulsets", "daemonsets", "jobs", "services", "pods");
 
-const action = fc.oneof(
-  { weight: 4, arbitrary: deleting(anyResource, fc.constant("Background")) },
-  { weight: 1, arbitrary: deleting(owning, fc.constantFrom("Foreground", "Orphan")) },
-  { weight: 2, arbitrary: patching(anyResource, METADATA_PATCHES) },
-  ...Object.entries(PATCHES).map(([resource, patches]) => ({
-    weight: 1,
-    arbitrary: patching(fc.constant(resource), patches),
-  })),
+const action = mixture(
+  [4, deleting(anyResource, fc.constant("Background"))],
+  [1, deleting(owning, fc.constantFrom("Foreground", "Orphan"))],
+  [2, patching(anyResource, METADATA_PATCHES)],
+  ...Object.entries(PATCHES).map(([resource, patches]) => [1, patching(fc.constant(resource), patches)] as const),
 );
 
 /**
@@ -63,22 +57,20 @@ const action = fc.oneof(
  */
 function burst(chaosMs: number): Arbitrary<readonly ClusterOperation[]> {
   const step = fc.tuple(action, fc.oneof(fc.nat(50), fc.nat(3000)));
-  return fc
-    .tuple(episodeStart({ chaosMs }), position(11), fc.array(step, { minLength: 1, maxLength: 3, size: "max" }))
-    .map(([startMs, name, steps]) => {
-      let atMs = startMs;
-      return steps.map(([fields, afterMs]) => {
-        atMs += afterMs;
-        return { ...fields, atMs, session: SESSIONS - 1, namespace: "default", name } as ClusterOperation;
-      });
+  return fc.tuple(episodeStart({ chaosMs }), position(11), listOf(step, 1, 3)).map(([startMs, name, steps]) => {
+    let atMs = startMs;
+    return steps.map(([fields, afterMs]) => {
+      atMs += afterMs;
+      return { ...fields, atMs, session: SESSIONS - 1, namespace: "default", name } as ClusterOperation;
     });
+  });
 }
 
 /** Adds the user to some of the scenarios. Its draws come last, so the rest of a scenario does not depend on them. */
 export function withGenericUser(scenarios: Arbitrary<ClusterScenario>): Arbitrary<ClusterScenario> {
   return scenarios.chain((scenario) => {
     const { workload, phases } = scenario;
-    const bursts = fc.array(burst(phases.chaosMs), { minLength: 2, maxLength: 6, size: "max" });
+    const bursts = listOf(burst(phases.chaosMs), 2, 6);
     return fc
       .noBias(fc.option(bursts, { freq: 2 }))
       .map((drawn) =>

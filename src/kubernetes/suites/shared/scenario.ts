@@ -10,6 +10,7 @@ import { planUserObjects, type UserObjects } from "../../cluster/scenario/user-m
 import { WORKLOAD_KINDS, type WorkloadKind, type WorkloadPlan } from "../../cluster/scenario/workload-plan.ts";
 import type { Area } from "./areas.ts";
 import { type ChaosPlan, withFaultsAndOperations, withFeaturesAndChaos } from "./chaos.ts";
+import { listOf } from "./draws.ts";
 import type { ClusterEpisodeContext } from "./episode.ts";
 import { storeFailovers } from "./episodes/store-failovers.ts";
 import { clusterEpisodeArbitrary, EPISODE_KINDS, type EpisodeKind } from "./episodes.ts";
@@ -136,7 +137,7 @@ function plansOf(areas: readonly Area[], kinds: readonly WorkloadKind[], maxLeng
   const drawn =
     areas.length > 0
       ? fc.tuple(...areas.flatMap(({ workloads }) => workloads.map(planOf)))
-      : fc.array(planOf(kinds), { minLength: Math.min(2, maxLength), maxLength, size: "max" });
+      : listOf(planOf(kinds), Math.min(2, maxLength), maxLength);
   return drawn.map((list) =>
     list.map((plan, i): WorkloadPlan => ({ ...plan, name: `w${i + 1}`, namespace: "default" })),
   );

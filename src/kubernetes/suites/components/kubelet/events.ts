@@ -5,6 +5,7 @@ import { type Arbitrary, fc } from "../../../../engine/harness/suite/fast-check.
 import type { Fault } from "../../../../engine/simulator/faults.ts";
 import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
 import type { ManifestSpec } from "../../../cluster/scenario/schema.ts";
+import { mixture, rarely } from "../../shared/draws.ts";
 import { objectRef } from "../../shared/episode.ts";
 import { midWork } from "../../shared/episodes/node-restarts.ts";
 import { OTHER_CONDITION, otherField } from "../../shared/episodes/pods.ts";
@@ -104,14 +105,14 @@ const foreignStatus = fc
         strategic(ref, { status }, { subresource: "status" }),
   );
 
-const anyChange: Arbitrary<PodChange> = fc.oneof(
-  { weight: 3, arbitrary: deletion },
-  { weight: 4, arbitrary: newImage },
-  { weight: 3, arbitrary: foreignStatus },
-  secondDeletion,
-  heldDeletion,
-  replacement,
-  deadline,
+const anyChange: Arbitrary<PodChange> = mixture(
+  [3, deletion],
+  [4, newImage],
+  [3, foreignStatus],
+  [1, secondDeletion],
+  [1, heldDeletion],
+  [1, replacement],
+  [1, deadline],
 );
 
 const NODE_REF = objectRef("nodes", "", NODE);
@@ -157,10 +158,7 @@ function criCall(name: string): string {
   return `criCall ${name}`;
 }
 
-export const point: Arbitrary<Pick<ClusterOperation, "on">> = fc.oneof(
-  { weight: 2, arbitrary: fc.constant({}) },
-  { weight: 1, arbitrary: fc.record({ on: step }) },
-);
+export const point: Arbitrary<Pick<ClusterOperation, "on">> = rarely(3, fc.record({ on: step }));
 
 /** Generates a change of a pod. A single operation may wait for a step of the kubelet. */
 export const podChange = fc.tuple(anyChange, point).map(
@@ -203,15 +201,18 @@ const lostStatus = fc.tuple(outageOf("partition", KUBELET), fc.constantFrom("bef
       cut({ atMs, on: onSend(KUBELET, STATUS_WRITE, 1, edge) }),
 );
 
-export const fault: Arbitrary<(start: Trigger) => Fault> = fc.oneof(
-  { weight: 6, arbitrary: kubeletRestart },
-  { weight: 3, arbitrary: outageOf("kill", RUNTIME) },
-  { weight: 3, arbitrary: outageOf("crash", NODE) },
-  { weight: 2, arbitrary: outageOf("partition", KUBELET) },
-  { weight: 2, arbitrary: lostStatus },
-  outageOf("pause", RUNTIME),
-  outageOf("pause", KUBELET),
-  fc
-    .constantFrom(-3000, 3000)
-    .map((byMs) => (start: Trigger) => ({ kind: "clockJump", ...start, target: NODE, byMs }) as const),
+export const fault: Arbitrary<(start: Trigger) => Fault> = mixture(
+  [6, kubeletRestart],
+  [3, outageOf("kill", RUNTIME)],
+  [3, outageOf("crash", NODE)],
+  [2, outageOf("partition", KUBELET)],
+  [2, lostStatus],
+  [1, outageOf("pause", RUNTIME)],
+  [1, outageOf("pause", KUBELET)],
+  [
+    1,
+    fc
+      .constantFrom(-3000, 3000)
+      .map((byMs) => (start: Trigger) => ({ kind: "clockJump", ...start, target: NODE, byMs }) as const),
+  ],
 );

@@ -5,13 +5,14 @@ import { type Arbitrary, fc } from "../../../../engine/harness/suite/fast-check.
 import type { Fault } from "../../../../engine/simulator/faults.ts";
 import { clusterWith } from "../../../cluster/scenario/schema.ts";
 import { topologyOf } from "../../../cluster/system/process-ids.ts";
+import { listOf, mixture } from "../../shared/draws.ts";
 import { objectRef } from "../../shared/episode.ts";
 import { killsAtEachStep } from "../../shared/episodes/node-restarts.ts";
 import { PRIORITY_CLASS, podOf } from "../../shared/episodes/pods.ts";
 import type { Action } from "../../shared/features/lifecycle/actions.ts";
 import { IMAGES } from "../../shared/workloads.ts";
 import { applying, inOrder } from "../changes.ts";
-import { ago, type Inputs, listOf, oneOf, withProbability } from "../component.ts";
+import { ago, type Inputs, oneOf, withProbability } from "../component.ts";
 import { type Dependency, dependency } from "./dependencies.ts";
 import {
   addressBlock,
@@ -158,13 +159,13 @@ const fullNode = fc.record({
   ofNode: sometimes(0.4, fc.tuple(nearFocus, restriction)),
 });
 
-const story: Arbitrary<Story> = fc.oneof(
-  { weight: 4, arbitrary: troubledStart },
-  { weight: 4, arbitrary: lateRestart },
-  { weight: 2, arbitrary: fullNode },
-  { weight: 2, arbitrary: lostSandbox },
-  { weight: 1, arbitrary: repeatedRestarts },
-  { weight: 1, arbitrary: memoryPressure },
+const story: Arbitrary<Story> = mixture(
+  [4, troubledStart],
+  [4, lateRestart],
+  [2, fullNode],
+  [2, lostSandbox],
+  [1, repeatedRestarts],
+  [1, memoryPressure],
 );
 
 const settings = fc.record({

@@ -3,10 +3,11 @@ import { MEMORY_PRESSURE_TAINT } from "../../../../../models/machinery/well-know
 import { weighted } from "../../../../engine/generators/arbitrary.ts";
 import { type Arbitrary, fc } from "../../../../engine/harness/suite/fast-check.ts";
 import type { ManifestSpec } from "../../../cluster/scenario/schema.ts";
+import { listOf, mixture, oneIn, together } from "../../shared/draws.ts";
 import { PRIORITY } from "../../shared/episodes/pods.ts";
 import { hooks, killingProbe, probeFailures, readinessProbe } from "../../shared/pods/parts.ts";
-import { admission, type PodShape, rules, together } from "../../shared/pods/shapes.ts";
-import { listOf, oneOf, withProbability } from "../component.ts";
+import { admission, type PodShape, rules } from "../../shared/pods/shapes.ts";
+import { oneOf, withProbability } from "../component.ts";
 
 /** A container without its name and image, and the behaviour of its program. */
 interface Part {
@@ -118,7 +119,7 @@ function densePod(
       withProbability(0.08, fc.constant({ readinessGates: [{ conditionType: GATE }] })),
     ),
     inits: fc.oneof(listOf(either, 0, 1), listOf(either, 1, 2), listOf(either, 0, 3)),
-    mains: fc.oneof(listOf(main, 1, 1), listOf(main, 1, 2)),
+    mains: fc.oneof(listOf(main, 1), listOf(main, 1, 2)),
   });
 }
 
@@ -165,9 +166,9 @@ function counting(probe: Arbitrary<ManifestSpec>): Arbitrary<ManifestSpec> {
 
 const probedMain = fc.record({
   fields: together(
-    fc.oneof(
-      { weight: 2, arbitrary: fc.record({ livenessProbe: counting(killingProbe(0)) }) },
-      fc.record({ startupProbe: counting(killingProbe(0)), livenessProbe: counting(killingProbe(0)) }),
+    mixture(
+      [2, fc.record({ livenessProbe: counting(killingProbe(0)) })],
+      [1, fc.record({ startupProbe: counting(killingProbe(0)), livenessProbe: counting(killingProbe(0)) })],
     ),
     withProbability(0.4, fc.record({ readinessProbe: counting(readinessProbe) })),
   ),
@@ -227,7 +228,7 @@ function competingPod(
   return fc.record({
     metadata: fc.constant({}),
     spec: together(fc.record({ restartPolicy: fc.constantFrom("Always", "Never") }), grace, priority, spec),
-    inits: fc.oneof({ weight: 5, arbitrary: fc.constant([]) }, init),
+    inits: oneIn(6, init, []),
     mains: fc.tuple(part({})),
   });
 }

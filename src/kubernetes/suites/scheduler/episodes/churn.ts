@@ -4,6 +4,7 @@ import { type Arbitrary, fc } from "../../../../engine/harness/suite/fast-check.
 import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
 import type { ManifestSpec } from "../../../cluster/scenario/schema.ts";
 import type { WorkloadPatch } from "../../../cluster/scenario/workload-plan.ts";
+import { listOf, mixture } from "../../shared/draws.ts";
 import {
   anyNode,
   type ClusterEpisode,
@@ -37,10 +38,10 @@ function group({ context, apps, patches }: Site, app: string) {
     plan: placedPodPlan(context, app, apps).map((plan) => ({ ...plan, patches: [...patches, ...plan.patches!] })),
     count: fc.integer({ min: 1, max: 4 }),
     afterMs: fc.constantFrom(0, 0, 100, 1000, 2500),
-    more: fc.oneof(
-      { weight: 14, arbitrary: fc.constant({}) },
-      { weight: 1, arbitrary: fc.record({ nodeName: anyNode(context) }) },
-      { weight: 1, arbitrary: fc.constant({ schedulerName: "other-scheduler" }) },
+    more: mixture(
+      [14, fc.constant({})],
+      [1, fc.record({ nodeName: anyNode(context) })],
+      [1, fc.constant({ schedulerName: "other-scheduler" })],
     ),
   });
 }
@@ -58,7 +59,7 @@ function change({ apps, nodeChange }: Site, pods: readonly ManifestSpec[]): Arbi
       toleration.map((added) => kubectl.patch(0, 3, ref, { spec: { tolerations: [...tolerations, added] } })),
     );
   });
-  return fc.oneof({ weight: 3, arbitrary: ofPod }, { weight: 1, arbitrary: nodeChange });
+  return mixture([3, ofPod], [1, nodeChange]);
 }
 
 function churn(site: Site): Arbitrary<ClusterEpisode> {
@@ -75,7 +76,7 @@ function churn(site: Site): Arbitrary<ClusterEpisode> {
     const anyChange = change(site, lists.flat());
     return fc
       .record({
-        changes: fc.array(fc.tuple(anyChange, when), { maxLength: 8, size: "max" }),
+        changes: listOf(fc.tuple(anyChange, when), 0, 8),
         duringFault: fc.tuple(anyChange, site.nodeChange),
         faultKind: schedulerFault,
         faultAtMs: fc.integer({ min: atMs, max: atMs + 6000 }),

@@ -7,6 +7,7 @@
 import { weighted } from "../../../../engine/generators/arbitrary.ts";
 import { type Arbitrary, fc } from "../../../../engine/harness/suite/fast-check.ts";
 import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
+import { listOf, mixture } from "../../shared/draws.ts";
 import { kubectl, objectRef } from "../../shared/episode.ts";
 import { IMAGES } from "../../shared/workloads.ts";
 import { bareNode, created, inPool } from "../bare-nodes.ts";
@@ -41,9 +42,9 @@ const sizes = fc.constantFrom(["1"], ["500m", "500m"], ["500m", "500m"], ["250m"
  * scheduler's later preemption criteria decide between them.
  */
 const residents = sizes.chain((usual) => {
-  const ofNode = fc
-    .oneof({ weight: 2, arbitrary: fc.constant(usual) }, { weight: 1, arbitrary: sizes })
-    .chain((own) => fc.tuple(...own.map((cpu) => resident.map((drawn) => ({ ...drawn, cpu })))));
+  const ofNode = mixture([2, fc.constant(usual)], [1, sizes]).chain((own) =>
+    fc.tuple(...own.map((cpu) => resident.map((drawn) => ({ ...drawn, cpu })))),
+  );
   return fc.tuple(ofNode, ofNode, ofNode);
 });
 
@@ -73,7 +74,7 @@ export function contestOf(durationMs: number): Arbitrary<readonly ClusterOperati
     .record({
       nodes: residents,
       budgetNamespace: anyNamespace,
-      preemptors: fc.array(preemptor, { minLength: 3, maxLength: 3 }),
+      preemptors: listOf(preemptor, 3),
       terminationGracePeriodSeconds: fc.constantFrom(0, 30),
     })
     .map(({ nodes, budgetNamespace, preemptors, ...grace }) => {

@@ -8,6 +8,7 @@ import { weighted } from "../../../../engine/generators/arbitrary.ts";
 import { type Arbitrary, fc } from "../../../../engine/harness/suite/fast-check.ts";
 import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
 import type { WorkloadPatch } from "../../../cluster/scenario/workload-plan.ts";
+import { listOf, mixture } from "../../shared/draws.ts";
 import { DISK, oneOrTwo, RACK, termWeight } from "../../shared/features/scheduling/nodes.ts";
 import { appSelector, preferredPods, requiredPods, spreadPods } from "../../shared/features/scheduling/topology.ts";
 import { overlay } from "../../shared/overlay.ts";
@@ -43,7 +44,7 @@ const node = fc.record({
     [RACK]: weighted([2, "1"], [2, "2"], [1, null]),
     [DISK]: weighted([2, "ssd"], [1, "hdd"]),
   }),
-  existingPods: fc.array(existingPod, { minLength: 1, maxLength: 2 }),
+  existingPods: listOf(existingPod, 1, 2),
 });
 
 function spread(whenUnsatisfiable: string): Arbitrary<WorkloadPatch> {
@@ -72,23 +73,23 @@ const weightedTerm = fc.record({ weight: termWeight, podAffinityTerm: term });
 const small = fc.constant("100m");
 const anySize = fc.constantFrom("100m", "800m", "1200m");
 
-const demand = fc.oneof(
-  { weight: 4, arbitrary: fc.tuple(anySize, spread("DoNotSchedule")) },
-  { weight: 2, arbitrary: fc.tuple(small, spread("ScheduleAnyway")) },
-  {
-    weight: 4,
-    arbitrary: fc.tuple(
+const demand = mixture(
+  [4, fc.tuple(anySize, spread("DoNotSchedule"))],
+  [2, fc.tuple(small, spread("ScheduleAnyway"))],
+  [
+    4,
+    fc.tuple(
       anySize,
       fc.tuple(affinityKind, term).map(([kind, one]) => requiredPods(kind, [one])),
     ),
-  },
-  {
-    weight: 1,
-    arbitrary: fc.tuple(
+  ],
+  [
+    1,
+    fc.tuple(
       small,
       fc.tuple(affinityKind, weightedTerm).map(([kind, one]) => preferredPods(kind, [one])),
     ),
-  },
+  ],
 );
 
 const incomingPod = fc
@@ -110,7 +111,7 @@ export function occupiedDomainsOf(durationMs: number): Arbitrary<readonly Cluste
     .record({
       nodes: fc.tuple(node, node, node),
       onEveryNode: fc.subarray([UNPREEMPTABLE_POD]),
-      incomingPods: fc.array(incomingPod, { minLength: 6, maxLength: 6 }),
+      incomingPods: listOf(incomingPod, 6),
       terminationGracePeriodSeconds: fc.constantFrom(0, 0, 30),
     })
     .map(({ nodes, onEveryNode, incomingPods, ...grace }) => {

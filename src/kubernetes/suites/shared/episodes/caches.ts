@@ -3,6 +3,7 @@ import { fc } from "../../../../engine/harness/suite/fast-check.ts";
 import type { Fault } from "../../../../engine/simulator/faults.ts";
 import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
 import type { Topology } from "../../../cluster/system/process-ids.ts";
+import { listOf } from "../draws.ts";
 import {
   anyNode,
   anyWorkload,
@@ -224,7 +225,7 @@ const drainWithStaleCache: EpisodeGenerator = (context) => {
     atMs: episodeStart(context, 10_000),
     node: anyNode(context),
     other: anyNode(context),
-    lags: fc.array(fc.integer({ min: 0, max: 3000 }), { minLength: 1, maxLength: 3, size: "max" }),
+    lags: listOf(fc.integer({ min: 0, max: 3000 }), 1, 3),
     lagMs: fc.constantFrom(100, 300, 1000),
     durationMs: fc.integer({ min: 3000, max: 12_000 }),
   }).map(({ atMs, node, other, lags, lagMs, durationMs }) => {

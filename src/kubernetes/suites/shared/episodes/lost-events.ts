@@ -2,6 +2,7 @@ import { onSend } from "../../../../engine/generators/episode.ts";
 import { fc } from "../../../../engine/harness/suite/fast-check.ts";
 import type { Fault } from "../../../../engine/simulator/faults.ts";
 import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
+import { listOf } from "../draws.ts";
 import {
   anyOf,
   anyWorkload,
@@ -24,11 +25,7 @@ export const eventsLost: EpisodeGenerator = (context) =>
   drawEpisode({
     atMs: episodeStart(context),
     plan: anyWorkload(context, "Deployment", "StatefulSet", "ReplicaSet", "Job"),
-    lost: fc.array(fc.tuple(fc.constantFrom(...LOST_RESOURCES), fc.integer({ min: 1, max: 4 })), {
-      minLength: 1,
-      maxLength: 3,
-      size: "max",
-    }),
+    lost: listOf(fc.tuple(fc.constantFrom(...LOST_RESOURCES), fc.integer({ min: 1, max: 4 })), 1, 3),
     afterMs: fc.integer({ min: 0, max: 3000 }),
     action: fc.constantFrom("scale", "setImage", "delete", "delete"),
   }).map(({ atMs, plan, lost, afterMs, action }) => {
@@ -50,11 +47,7 @@ export const missedJobEvents: EpisodeGenerator = (context) =>
     atMs: episodeStart(context, 10_000),
     plan: anyWorkload(context, "Job"),
     image: fc.constantFrom(IMAGES.job, IMAGES.failingJob, IMAGES.longJob),
-    lost: fc.array(fc.tuple(fc.constantFrom("pods", "pods", "jobs"), fc.integer({ min: 1, max: 30 })), {
-      minLength: 1,
-      maxLength: 4,
-      size: "max",
-    }),
+    lost: listOf(fc.tuple(fc.constantFrom("pods", "pods", "jobs"), fc.integer({ min: 1, max: 30 })), 1, 4),
     deletesPods: fc.boolean(),
     heldMs: fc.constantFrom(0, 0, 0, 1000, 3000),
   }).map(({ atMs, plan, image, lost, deletesPods, heldMs }) => {

@@ -7,6 +7,7 @@ import { weighted } from "../../../../engine/generators/arbitrary.ts";
 import { onSend, outage } from "../../../../engine/generators/episode.ts";
 import { type Arbitrary, fc } from "../../../../engine/harness/suite/fast-check.ts";
 import type { Fault, FaultPointSpec } from "../../../../engine/simulator/faults.ts";
+import { sampleOf } from "../draws.ts";
 import type { ClusterEpisodeContext } from "../episode.ts";
 import { laggingServer } from "./watch-delays.ts";
 
@@ -101,11 +102,7 @@ export function nodeRestarts(context: ClusterEpisodeContext): Arbitrary<readonly
         fc.nat(Math.floor(chaosMs / 6)),
       )
       .map(([faults, leftMs]) => [...faults, outage("kill", { atMs: chaosMs - leftMs }, cast.kubelets[index]!, 100)]);
-  return fc
-    .shuffledSubarray([...cast.nodes.keys()], {
-      minLength: Math.min(3, cast.nodes.length),
-      maxLength: Math.min(3, cast.nodes.length),
-    })
+  return sampleOf([...cast.nodes.keys()], 3)
     .chain((indexes) => fc.tuple(...indexes.map(ofNode)))
     .map((lists) => lists.flat());
 }

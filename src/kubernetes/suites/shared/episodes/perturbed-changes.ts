@@ -11,6 +11,7 @@ import type { Fault, FaultPointSpec } from "../../../../engine/simulator/faults.
 import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
 import type { WorkloadPlan } from "../../../cluster/scenario/workload-plan.ts";
 import { API_WRITE } from "../../../cluster/system/digest.ts";
+import { listOf, mixture, oneIn } from "../draws.ts";
 import { type ClusterEpisode, type ClusterEpisodeContext, EMPTY_EPISODE, episodeStart } from "../episode.ts";
 import { changeArbitrary, type OperationKind } from "../operations.ts";
 import { resourceOf } from "../workloads.ts";
@@ -62,11 +63,7 @@ function componentFor({ kind, service, budget }: WorkloadPlan, { cast }: Cluster
   const kubelet = fc
     .constantFrom("busyKubelet", ...cast.kubelets)
     .map((process) => ({ process, writes: ["patch pods/status", "delete pods"], watches: ["pods"] }));
-  return fc.oneof(
-    { weight: 6, arbitrary: fc.constant(manager) },
-    { weight: 1, arbitrary: fc.constant(scheduler) },
-    { weight: 2, arbitrary: kubelet },
-  );
+  return mixture([6, fc.constant(manager)], [1, fc.constant(scheduler)], [2, kubelet]);
 }
 
 /**
@@ -161,10 +158,10 @@ function holdEvents({ context, component, durationMs, resource }: Site, start: T
  * Generates the duration of a perturbation: mostly short, so that the cluster keeps working, but sometimes longer than
  * a timeout or a lease.
  */
-const duration = fc.oneof(
-  { weight: 2, arbitrary: fc.integer({ min: 100, max: 800 }) },
-  { weight: 2, arbitrary: fc.integer({ min: 800, max: 3000 }) },
-  { weight: 1, arbitrary: fc.integer({ min: 3000, max: 9000 }) },
+const duration = mixture(
+  [2, fc.integer({ min: 100, max: 800 })],
+  [2, fc.integer({ min: 800, max: 3000 })],
+  [1, fc.integer({ min: 3000, max: 9000 })],
 );
 
 /** Generates the faults of one perturbation, aimed at the work that a change at `atMs` causes in a component. */
@@ -206,12 +203,12 @@ export function perturbedChange(
         change: changeArbitrary(operations, { ...context, plans: [plan] }),
         afterMs: fc.oneof(fc.integer({ min: 1, max: 100 }), fc.integer({ min: 100, max: 3000 })),
         // A person may also act between two writes of the component.
-        race: fc.oneof({ weight: 3, arbitrary: fc.constant(null) }, { weight: 1, arbitrary: writePoint(component) }),
+        race: oneIn(4, writePoint(component), null),
       });
       return fc
         .record({
-          steps: fc.array(step, { minLength: 1, maxLength: 3, size: "max" }),
-          faults: weighted([3, 1], [1, 2]).chain((length) => fc.array(fault, { minLength: length, maxLength: length })),
+          steps: listOf(step, 1, 3),
+          faults: weighted([3, 1], [1, 2]).chain((length) => listOf(fault, length)),
         })
         .map(({ steps, faults }) => ({ faults: faults.flat(), workload: timed(steps, atMs + 1) }));
     }),

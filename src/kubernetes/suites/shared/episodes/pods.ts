@@ -3,6 +3,7 @@ import { onSend, outage } from "../../../../engine/generators/episode.ts";
 import { type Arbitrary, fc } from "../../../../engine/harness/suite/fast-check.ts";
 import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
 import type { ManifestSpec } from "../../../cluster/scenario/schema.ts";
+import { listOf } from "../draws.ts";
 import {
   anyWorkload,
   type ClusterEpisode,
@@ -29,7 +30,7 @@ export function barePods(
   moreImages: readonly string[] = [],
   prefix = "own",
 ): Arbitrary<ClusterEpisode> {
-  return onOneNode(context, prefix, fc.array(podShape(moreImages), { minLength: 3, maxLength: 5, size: "max" }));
+  return onOneNode(context, prefix, listOf(podShape(moreImages), 3, 5));
 }
 
 /** Pods exhaust their node's memory, so that some are evicted: first those above their requests, then by priority. */
@@ -41,7 +42,7 @@ export const memoryPressure: EpisodeGenerator = (context) => {
       priority: fc.constantFrom({}, {}, { priorityClassName: PRIORITY }),
     })
     .map(({ image, memory, priority }) => shapeOf(image, { requests: { cpu: "100m", memory } }, priority));
-  return onOneNode(context, "hungry", fc.array(one, { minLength: 3, maxLength: 5, size: "max" }));
+  return onOneNode(context, "hungry", listOf(one, 3, 5));
 };
 
 /** The name of a priority class that {@link boundPod} creates. */
@@ -81,12 +82,7 @@ export function overcommittedNode(
         { ...spec, restartPolicy: image === IMAGES.job ? "Never" : "Always" },
       ),
     );
-  return onOneNode(
-    context,
-    prefix,
-    fc.array(one, { minLength: 4, maxLength: 5, size: "max" }),
-    device && [device.node],
-  );
+  return onOneNode(context, prefix, listOf(one, 4, 5), device && [device.node]);
 }
 
 /**

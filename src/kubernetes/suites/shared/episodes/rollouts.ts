@@ -1,5 +1,6 @@
 import { fc } from "../../../../engine/harness/suite/fast-check.ts";
 import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
+import { listOf } from "../draws.ts";
 import {
   anyWorkload,
   drawEpisode,
@@ -18,7 +19,7 @@ export const rollover: EpisodeGenerator = (context) =>
   drawEpisode({
     atMs: episodeStart(context, 15_000),
     plan: anyWorkload(context, "Deployment", "Deployment", "StatefulSet", "DaemonSet"),
-    images: fc.array(image, { minLength: 2, maxLength: 3, size: "max" }),
+    images: listOf(image, 2, 3),
     everyMs: fc.constantFrom(50, 400, 1500, 4000),
     replicas: fc.option(fc.integer({ min: 1, max: 6 }), { freq: 3 }),
   }).map(({ atMs, plan, images, everyMs, replicas }) => {
@@ -36,13 +37,14 @@ export const podsDeletedInUpdate: EpisodeGenerator = (context) =>
     plan: anyWorkload(context, "StatefulSet"),
     image,
     replicas: fc.integer({ min: 2, max: 4 }),
-    deletions: fc.array(
+    deletions: listOf(
       fc.record({
         ordinal: fc.integer({ min: 0, max: 3 }),
         afterMs: fc.integer({ min: 200, max: 12_000 }),
         now: fc.boolean(),
       }),
-      { minLength: 1, maxLength: 3 },
+      1,
+      3,
     ),
   }).map(({ atMs, plan, image, replicas, deletions }) => {
     const ref = workloadRef(plan);

@@ -4,6 +4,7 @@ import { type Arbitrary, fc } from "../../../../engine/harness/suite/fast-check.
 import type { Fault } from "../../../../engine/simulator/faults.ts";
 import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
 import type { WorkloadKind } from "../../../cluster/scenario/workload-plan.ts";
+import { listOf, oneIn } from "../draws.ts";
 import { anyOf, episodeStart, kubectl, objectRef, session, workloadRef } from "../episode.ts";
 import { IMAGES, manifestsOf } from "../workloads.ts";
 import { boundaryValues } from "./admission/bounds.ts";
@@ -50,17 +51,15 @@ function repeatedDeletions(context: FeatureContext): Arbitrary<ClusterPart> {
     { name: "main", image: IMAGES.stubborn, resources: { requests: { cpu: "10m", memory: "16Mi" } } },
   ];
   const pod = namespaced("Pod", "default", "lingering", { spec: { containers, terminationGracePeriodSeconds: 3 } });
-  return fc
-    .tuple(episodeStart(context), fc.array(deletion, { minLength: 4, maxLength: 6 }))
-    .map(([atMs, deletions]) => ({
-      workload: [
-        kubectl.apply(Math.max(0, atMs - 2000), 0, [pod]),
-        ...deletions.map(({ afterMs, by, seconds }) => ({
-          ...kubectl.delete(atMs + afterMs, by, objectRef("pods", "default", "lingering")),
-          ...(seconds !== undefined && { gracePeriodSeconds: seconds }),
-        })),
-      ],
-    }));
+  return fc.tuple(episodeStart(context), listOf(deletion, 4, 6)).map(([atMs, deletions]) => ({
+    workload: [
+      kubectl.apply(Math.max(0, atMs - 2000), 0, [pod]),
+      ...deletions.map(({ afterMs, by, seconds }) => ({
+        ...kubectl.delete(atMs + afterMs, by, objectRef("pods", "default", "lingering")),
+        ...(seconds !== undefined && { gracePeriodSeconds: seconds }),
+      })),
+    ],
+  }));
 }
 
 /** Two ReplicaSets have the same selector, and both try to adopt each pod that appears without an owner. */
@@ -79,7 +78,7 @@ function rivalOwners(context: FeatureContext): Arbitrary<ClusterPart> {
     metadata: { name: `contested-${i}`, namespace: "default", labels },
     spec,
   });
-  return fc.array(fc.tuple(episodeStart(context, 0), session), { minLength: 1, maxLength: 4 }).map((times) => ({
+  return listOf(fc.tuple(episodeStart(context, 0), session), 1, 4).map((times) => ({
     objects: [rival("rival-1"), rival("rival-2")],
     workload: times.map(([atMs, by], i) => kubectl.apply(atMs, by, [orphan(i)])),
   }));
@@ -96,9 +95,9 @@ function late(context: FeatureContext, process: string, request: string, atMs: n
 /** Bindings take longer than the scheduler waits, so that it binds the same pods again. */
 function lateBindings(context: FeatureContext): Arbitrary<ClusterPart> {
   const durationMs = context.system.config.client.requestTimeoutMs + 2000;
-  return fc
-    .oneof({ weight: 2, arbitrary: fc.constant(0) }, { weight: 1, arbitrary: episodeStart(context) })
-    .map((atMs) => late(context, "schedulerLeader", "create pods/binding", atMs, durationMs));
+  return oneIn(3, episodeStart(context), 0).map((atMs) =>
+    late(context, "schedulerLeader", "create pods/binding", atMs, durationMs),
+  );
 }
 
 /** Delays a leader's lease renewals for about as long as its renew deadline, while all its other requests succeed. */

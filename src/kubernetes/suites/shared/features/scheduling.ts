@@ -2,6 +2,7 @@ import { weighted } from "../../../../engine/generators/arbitrary.ts";
 import { fc } from "../../../../engine/harness/suite/fast-check.ts";
 import type { ManifestSpec } from "../../../cluster/scenario/schema.ts";
 import { WORKLOAD_KINDS } from "../../../cluster/scenario/workload-plan.ts";
+import { listOf } from "../draws.ts";
 import { episodeStart, kubectl, objectRef, session, workloadRef } from "../episode.ts";
 import { overlay } from "../overlay.ts";
 import { IMAGES, namespaceManifest } from "../workloads.ts";
@@ -83,7 +84,7 @@ const otherNamespace: ClusterFeature = {
       staysMs: fc.constantFrom(null, 2000, 8000),
     });
     const namespace = overlay(namespaceManifest(OTHER_NAMESPACE), { metadata: { labels: { [TEAM]: "a" } } });
-    return fc.array(neighbour, { minLength: 1, maxLength: 3 }).map((list) => ({
+    return listOf(neighbour, 1, 3).map((list) => ({
       objects: [namespace],
       workload: list.flatMap(({ app, avoids, atMs, staysMs }, i) => {
         const name = `neighbour-${i + 1}`;
@@ -136,8 +137,7 @@ export const SCHEDULING_FEATURES: FeatureTable = {
   },
   nodeChanges: {
     weight: 0.4,
-    forCluster: (context) =>
-      fc.array(nodeChange(context), { minLength: 1, maxLength: 6 }).map((workload) => ({ workload })),
+    forCluster: (context) => listOf(nodeChange(context), 1, 6).map((workload) => ({ workload })),
   },
   schedulerSettings: {
     weight: 0.4,

@@ -7,6 +7,7 @@ import {
 } from "../../../../../models/machinery/well-known.ts";
 import { type Arbitrary, fc } from "../../../../engine/harness/suite/fast-check.ts";
 import type { ManifestSpec } from "../../../cluster/scenario/schema.ts";
+import { listOf } from "../draws.ts";
 import { kubectl, objectRef } from "../episode.ts";
 import { overlay } from "../overlay.ts";
 import { IMAGES } from "../workloads.ts";
@@ -101,7 +102,7 @@ const ONLY_POD_SECURITY = ["ServiceAccountToken", "RuntimeClass", "PersistentVol
 /** Pods at the edges of the standards are created in a namespace whose standard changes. */
 function podSecurity(context: FeatureContext): Arbitrary<ClusterPart> {
   const labels = fc.constantFrom("baseline", "restricted").map((level) => ({ [POD_SECURITY_ENFORCE_LABEL]: level }));
-  const specs = fc.array(fc.subarray([...SPEC_CHANGES], { maxLength: 2 }), { minLength: 3, maxLength: 3 });
+  const specs = listOf(fc.subarray([...SPEC_CHANGES], { maxLength: 2 }), 3);
   const action = fc.tuple(labels, specs).map(
     ([values, drawn]): Action =>
       (atMs) => [

@@ -3,6 +3,7 @@ import { fc } from "../../../../engine/harness/suite/fast-check.ts";
 import type { Fault } from "../../../../engine/simulator/faults.ts";
 import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
 import type { WorkloadPlan } from "../../../cluster/scenario/workload-plan.ts";
+import { listOf } from "../draws.ts";
 import { episodeStart, kubectl, objectRef } from "../episode.ts";
 import { overlay } from "../overlay.ts";
 import { IMAGES } from "../workloads.ts";
@@ -138,7 +139,7 @@ export const SERVICE_FEATURES: FeatureTable = {
     weight: 5,
     forWorkload(plan, context) {
       const name = `changing-${plan.name}`;
-      const changes = fc.array(serviceChange(name, plan, context), { minLength: 3, maxLength: 3 });
+      const changes = listOf(serviceChange(name, plan, context), 3);
       return fc.tuple(fc.constantFrom({}, ...ENDPOINT_SPECS), changes).map(([spec, drawn]) => ({
         objects: [serviceOf(plan, name, spec)],
         workload: drawn.flatMap(({ workload }) => workload),

@@ -4,6 +4,7 @@ import { weighted } from "../../../../engine/generators/arbitrary.ts";
 import { type Arbitrary, fc } from "../../../../engine/harness/suite/fast-check.ts";
 import { type ClusterSpec, clusterWith, type ManifestSpec } from "../../../cluster/scenario/schema.ts";
 import type { WorkloadPatch, WorkloadPlan } from "../../../cluster/scenario/workload-plan.ts";
+import { listOf } from "../draws.ts";
 import type { ClusterEpisode } from "../episode.ts";
 import type { WorkloadStep } from "../episodes/perturbed-changes.ts";
 import { overlay } from "../overlay.ts";
@@ -122,7 +123,7 @@ function drawParts<F extends Feature, Part>(
 
 /** Generates a subset of the values, including each with its own probability. */
 function subsetOf<T>(values: readonly T[], probabilityOf: (value: T) => number): Arbitrary<readonly T[]> {
-  const draws = fc.array(fc.nat(999), { minLength: values.length, maxLength: values.length });
+  const draws = listOf(fc.nat(999), values.length);
   return draws.map((drawn) => values.filter((value, i) => drawn[i]! < probabilityOf(value) * 1000));
 }
 

@@ -3,17 +3,7 @@
 import { weighted } from "../../../../engine/generators/arbitrary.ts";
 import { type Arbitrary, fc } from "../../../../engine/harness/suite/fast-check.ts";
 import type { ManifestSpec } from "../../../cluster/scenario/schema.ts";
-
-/** A record that has each of these fields in half of the cases. */
-export function someOf(fields: Readonly<Record<string, Arbitrary<unknown>>>): Arbitrary<ManifestSpec> {
-  const optional = Object.entries(fields).map(([name, value]) =>
-    fc.oneof(
-      fc.constant({}),
-      value.map((drawn) => ({ [name]: drawn })),
-    ),
-  );
-  return fc.tuple(...optional).map((parts) => Object.assign({}, ...parts));
-}
+import { listOf, someOf } from "../draws.ts";
 
 export const HTTP_GET = { path: "/", port: 80, scheme: "HTTP" };
 
@@ -52,16 +42,18 @@ export const readinessProbe: Arbitrary<ManifestSpec> = fc
   .map(([how, when, successThreshold]) => ({ ...how, ...when, successThreshold }));
 
 /** An annotation that makes probes fail for some seconds, up to three times, until their container restarts. */
-export const probeFailures: Arbitrary<ManifestSpec> = fc
-  .array(fc.tuple(fc.nat(6), fc.integer({ min: 1, max: 6 })), { minLength: 1, maxLength: 3, size: "max" })
-  .map((spans) => {
-    let end = 0;
-    const texts = spans.map(([pause, length]) => {
-      end += pause + length;
-      return `${end - length}-${end}`;
-    });
-    return { annotations: { "probes.seatrial/fail-seconds": texts.join(",") } };
+export const probeFailures: Arbitrary<ManifestSpec> = listOf(
+  fc.tuple(fc.nat(6), fc.integer({ min: 1, max: 6 })),
+  1,
+  3,
+).map((spans) => {
+  let end = 0;
+  const texts = spans.map(([pause, length]) => {
+    end += pause + length;
+    return `${end - length}-${end}`;
   });
+  return { annotations: { "probes.seatrial/fail-seconds": texts.join(",") } };
+});
 
 /**
  * Generates a lifecycle hook that runs a command. Unlike the hook action `sleep`, the command may take longer than the

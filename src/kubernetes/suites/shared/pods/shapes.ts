@@ -7,8 +7,9 @@ import { HOSTNAME_LABEL } from "../../../../../models/machinery/well-known.ts";
 import { weighted } from "../../../../engine/generators/arbitrary.ts";
 import { type Arbitrary, fc } from "../../../../engine/harness/suite/fast-check.ts";
 import type { ManifestSpec } from "../../../cluster/scenario/schema.ts";
+import { listOf, rarely, someOf, together } from "../draws.ts";
 import { IMAGES } from "../workloads.ts";
-import { commandHook, HTTP_GET, hooks, killingProbe, probeFailures, probes, readinessProbe, someOf } from "./parts.ts";
+import { commandHook, HTTP_GET, hooks, killingProbe, probeFailures, probes, readinessProbe } from "./parts.ts";
 
 /** A pod without its name and node. */
 export interface PodShape {
@@ -16,26 +17,17 @@ export interface PodShape {
   readonly spec: ManifestSpec;
 }
 
-/** Generates `fields` in one case out of `cases`, and an empty object otherwise. */
-function rarely(cases: number, fields: Arbitrary<ManifestSpec>): Arbitrary<ManifestSpec> {
-  return fc.oneof({ weight: cases - 1, arbitrary: fc.constant({}) }, { weight: 1, arbitrary: fields });
-}
-
-/** Generates an object with the fields of all these parts. */
-export function together(...parts: Arbitrary<object>[]): Arbitrary<ManifestSpec> {
-  return fc.tuple(...parts).map((drawn) => Object.assign({}, ...drawn));
-}
-
 const policy = fc.constantFrom("Always", "OnFailure", "Never");
 
 /** Generates the rules that restart a container, or all containers, after certain exit codes. */
 export const rules = fc.record({
-  restartPolicyRules: fc.array(
+  restartPolicyRules: listOf(
     fc.record({
       action: fc.constantFrom("Restart", "Restart", "RestartAllContainers"),
       exitCodes: fc.record({ operator: fc.constantFrom("In", "NotIn"), values: fc.constantFrom([0], [1], [0, 137]) }),
     }),
-    { minLength: 1, maxLength: 2 },
+    1,
+    2,
   ),
 });
 
@@ -214,7 +206,7 @@ function anyPod(moreImages: readonly string[]): Arbitrary<PodShape> {
 
 /** Up to `maxLength` containers, named `<prefix>`, `<prefix>-2`, … */
 function named(prefix: string, container: Arbitrary<ManifestSpec>, maxLength: number) {
-  return fc
-    .array(container, { minLength: 1, maxLength, size: "max" })
-    .map((list) => list.map((one, i) => ({ name: i === 0 ? prefix : `${prefix}-${i + 1}`, ...one })));
+  return listOf(container, 1, maxLength).map((list) =>
+    list.map((one, i) => ({ name: i === 0 ? prefix : `${prefix}-${i + 1}`, ...one })),
+  );
 }

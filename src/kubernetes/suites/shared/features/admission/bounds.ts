@@ -5,6 +5,7 @@
 
 import { weighted } from "../../../../../engine/generators/arbitrary.ts";
 import { type Arbitrary, fc } from "../../../../../engine/harness/suite/fast-check.ts";
+import { listOf } from "../../draws.ts";
 import { type ClusterEpisodeContext, episodeStart, session } from "../../episode.ts";
 import { IMAGES, namespaceManifest } from "../../workloads.ts";
 import type { ClusterPart } from "../feature.ts";
@@ -56,7 +57,7 @@ export function boundaryValues(context: ClusterEpisodeContext): Arbitrary<Cluste
     return fc
       .record({
         bounds: fc.subarray<object>([{ min: of(MIN) }, { max: of(MAX) }, ...ratio], { minLength: 1 }),
-        bodies: fc.array(isClaim ? claimBody(of) : podBody(of), { minLength: 8, maxLength: 8 }),
+        bodies: listOf(isClaim ? claimBody(of) : podBody(of), 8),
         atMs: episodeStart(context, 0),
         by: session,
       })

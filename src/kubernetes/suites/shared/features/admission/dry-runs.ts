@@ -15,6 +15,7 @@ import {
 import { type Arbitrary, fc } from "../../../../../engine/harness/suite/fast-check.ts";
 import type { ClusterOperation } from "../../../../cluster/scenario/operations.ts";
 import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
+import { sampleOf } from "../../draws.ts";
 import { episodeStart, objectRef, session } from "../../episode.ts";
 import { namespaceManifest } from "../../workloads.ts";
 import type { ClusterPart, FeatureContext } from "../feature.ts";
@@ -43,8 +44,7 @@ const examples = new Map<boolean, readonly ManifestSpec[]>();
  */
 function creations(context: FeatureContext, needsCel: boolean): Arbitrary<ClusterPart> {
   const kinds = recordedKinds().filter((kind) => Boolean(kind.needsCel) === needsCel);
-  const all = examples.get(needsCel) ?? kinds.flatMap(examplesOf);
-  examples.set(needsCel, all);
+  const all = examples.getOrInsertComputed(needsCel, () => kinds.flatMap(examplesOf));
   const stride = Math.ceil(all.length / (needsCel ? CREATES_WITH_CEL_MAX : CREATES_MAX));
   return fc.tuple(fc.nat(stride - 1), episodeStart(context, 0), session).map(([first, atMs, by]) => {
     const objects = all.filter((_, i) => i % stride === first);
@@ -88,17 +88,13 @@ function patchesOfRun({ plans, cast }: FeatureContext) {
  * two cause no pods to run.
  */
 function changes(context: FeatureContext): Arbitrary<ClusterPart> {
-  const ofRun = patchesOfRun(context);
+  const patchable = recordedKinds().filter(
+    (kind) => subjectOf(kind) !== null && !NEVER_STORED.includes(kind.sample.kind),
+  );
   return fc
     .record({
-      kinds: fc.shuffledSubarray(
-        recordedKinds().filter((kind) => subjectOf(kind) !== null && !NEVER_STORED.includes(kind.sample.kind)),
-        { minLength: 2, maxLength: 2 },
-      ),
-      some: fc.shuffledSubarray(ofRun, {
-        minLength: Math.min(PATCHES_MAX, ofRun.length),
-        maxLength: Math.min(PATCHES_MAX, ofRun.length),
-      }),
+      kinds: sampleOf(patchable, 2),
+      some: sampleOf(patchesOfRun(context), PATCHES_MAX),
       atMs: episodeStart(context, 0),
       by: session,
     })

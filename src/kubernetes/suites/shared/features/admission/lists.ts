@@ -5,6 +5,7 @@
 
 import { type Arbitrary, fc } from "../../../../../engine/harness/suite/fast-check.ts";
 import type { ClusterOperation } from "../../../../cluster/scenario/operations.ts";
+import { listOf } from "../../draws.ts";
 import { type ClusterEpisodeContext, episodeStart, kubectl, objectRef } from "../../episode.ts";
 import { namespaceManifest } from "../../workloads.ts";
 import type { ClusterPart } from "../feature.ts";
@@ -20,10 +21,6 @@ const selection = fc.record({
   chunkSize: fc.constantFrom(1, 2, 2, 3),
 });
 
-function exactly<T>(length: number, value: Arbitrary<T>): Arbitrary<T[]> {
-  return fc.array(value, { minLength: length, maxLength: length });
-}
-
 /** Three sessions move objects into and out of a selection without a pause, while a fourth lists them in small pages. */
 export function listsDuringWrites(context: ClusterEpisodeContext): Arbitrary<ClusterPart> {
   const { sessions = 4 } = context;
@@ -32,9 +29,9 @@ export function listsDuringWrites(context: ClusterEpisodeContext): Arbitrary<Clu
   return fc
     .record({
       atMs: episodeStart(context, 0),
-      tiers: exactly(NAMES.length, tier),
-      writes: exactly(15, fc.tuple(fc.constantFrom(...NAMES), tier)),
-      lists: exactly(4, selection),
+      tiers: listOf(tier, NAMES.length),
+      writes: listOf(fc.tuple(fc.constantFrom(...NAMES), tier), 15),
+      lists: listOf(selection, 4),
     })
     .map(({ atMs, tiers, writes, lists }) => ({
       objects: [

@@ -3,6 +3,7 @@ import { DEFAULT_STORAGE_CLASS_ANNOTATION, NO_PROVISIONER } from "../../../../..
 import { type Arbitrary, fc } from "../../../../../engine/harness/suite/fast-check.ts";
 import type { ClusterOperation } from "../../../../cluster/scenario/operations.ts";
 import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
+import { listOf } from "../../draws.ts";
 import { type ClusterEpisodeContext, episodeStart, kubectl, objectRef, session } from "../../episode.ts";
 import { type ClusterPart, controllerSettings } from "../feature.ts";
 
@@ -31,7 +32,7 @@ export function changingPolicy(
   versions: Arbitrary<ManifestSpec>,
 ): Arbitrary<ClusterPart> {
   const change = fc.tuple(episodeStart(context, 0), session, fc.option(versions, { freq: 4 }));
-  return fc.tuple(versions, fc.array(change, { maxLength: 2 })).map(([first, changes]) => {
+  return fc.tuple(versions, listOf(change, 0, 2)).map(([first, changes]) => {
     const { namespace = "", name } = first["metadata"] as { readonly namespace?: string; readonly name: string };
     const workload = changes.map(
       ([atMs, by, next]): ClusterOperation =>

@@ -3,8 +3,8 @@
 import { weighted } from "../../../../../engine/generators/arbitrary.ts";
 import { type Arbitrary, fc } from "../../../../../engine/harness/suite/fast-check.ts";
 import type { ClusterOperation } from "../../../../cluster/scenario/operations.ts";
+import { listOf, mixture, someOf } from "../../draws.ts";
 import { type ClusterEpisodeContext, episodeStart, kubectl, objectRef, session } from "../../episode.ts";
-import { someOf } from "../../pods/parts.ts";
 import { IMAGES, namespaceManifest } from "../../workloads.ts";
 import type { ClusterPart } from "../feature.ts";
 import {
@@ -107,11 +107,11 @@ const service = fc
   .tuple(fc.constantFrom("ClusterIP", "NodePort"), fc.constantFrom([80], [80, 81]))
   .map(([type, ports]) => ({ spec: { type, ports: ports.map((port) => ({ name: `p${port}`, port })) } }));
 
-const anyObject = fc.oneof(
-  { weight: 5, arbitrary: fc.tuple(fc.constant("Pod"), pod) },
-  { weight: 3, arbitrary: fc.tuple(fc.constant("PersistentVolumeClaim"), claim) },
-  { weight: 1, arbitrary: fc.tuple(fc.constant("Service"), service) },
-  { weight: 1, arbitrary: fc.tuple(fc.constantFrom("ConfigMap", "Secret"), fc.constant({})) },
+const anyObject = mixture(
+  [5, fc.tuple(fc.constant("Pod"), pod)],
+  [3, fc.tuple(fc.constant("PersistentVolumeClaim"), claim)],
+  [1, fc.tuple(fc.constant("Service"), service)],
+  [1, fc.tuple(fc.constantFrom("ConfigMap", "Secret"), fc.constant({}))],
 );
 
 /**
@@ -126,8 +126,8 @@ function operations(context: ClusterEpisodeContext): Arbitrary<readonly ClusterO
     times: weighted([2, 1], [1, 2]),
     livesMs: fc.option(fc.nat(5000), { freq: 2 }),
   });
-  const burst = fc.tuple(episodeStart(context, 0), fc.array(one, { minLength: 1, maxLength: 4 }));
-  return fc.array(burst, { minLength: 3, maxLength: 8 }).map((bursts) =>
+  const burst = fc.tuple(episodeStart(context, 0), listOf(one, 1, 4));
+  return listOf(burst, 3, 8).map((bursts) =>
     bursts.flatMap(([atMs, objects]) =>
       objects.flatMap(({ object: [kind, body], number, by, times, livesMs }): ClusterOperation[] => {
         const name = `own-${number}`;
@@ -150,7 +150,7 @@ function operations(context: ClusterEpisodeContext): Arbitrary<readonly ClusterO
 function growingService(context: ClusterEpisodeContext): Arbitrary<ClusterPart> {
   const change = fc.tuple(episodeStart(context, 0), session, weighted([3, "NodePort"], [1, "ClusterIP"]));
   const ports = [80, 81].map((port) => ({ name: `p${port}`, port }));
-  return fc.array(change, { minLength: 1, maxLength: 3 }).map((changes) => ({
+  return listOf(change, 1, 3).map((changes) => ({
     workload: changes.map(([atMs, by, type]) =>
       kubectl.apply(atMs, by, [namespaced("Service", TENANT, "growing", { spec: { type, ports } })]),
     ),

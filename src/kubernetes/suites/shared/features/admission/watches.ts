@@ -7,6 +7,7 @@ import { onSend, outage } from "../../../../../engine/generators/episode.ts";
 import { type Arbitrary, fc } from "../../../../../engine/harness/suite/fast-check.ts";
 import type { Fault } from "../../../../../engine/simulator/faults.ts";
 import type { ClusterOperation } from "../../../../cluster/scenario/operations.ts";
+import { listOf } from "../../draws.ts";
 import { anyNode, episodeStart, objectRef, session } from "../../episode.ts";
 import { laggingServer } from "../../episodes/watch-delays.ts";
 import type { ClusterPart, FeatureContext, FeatureTable } from "../feature.ts";
@@ -34,7 +35,7 @@ function atEvent(atMs: number, nth: number) {
  * faults into one run.
  */
 function tries(part: Arbitrary<ClusterPart>, maxLength: number): Arbitrary<ClusterPart> {
-  return fc.array(part, { minLength: 1, maxLength, size: "max" }).map(joinParts);
+  return listOf(part, 1, maxLength).map(joinParts);
 }
 
 /**

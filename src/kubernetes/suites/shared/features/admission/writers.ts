@@ -7,6 +7,7 @@ import { weighted } from "../../../../../engine/generators/arbitrary.ts";
 import { type Arbitrary, fc } from "../../../../../engine/harness/suite/fast-check.ts";
 import type { ClusterOperation } from "../../../../cluster/scenario/operations.ts";
 import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
+import { listOf, mixture } from "../../draws.ts";
 import { anyApiServer, episodeStart, kubectl, objectRef, session } from "../../episode.ts";
 import { laggingServer } from "../../episodes/watch-delays.ts";
 import { IMAGES, namespaceManifest } from "../../workloads.ts";
@@ -115,7 +116,7 @@ function command(resource: string, name: string): Arbitrary<Timeless<ClusterOper
     { kind: "rewrite", ...ref, count: 1, everyMs: 0 },
     { kind: "delete", ...ref, wait: false },
   );
-  return fc.oneof({ weight: 3, arbitrary: patch }, { weight: 1, arbitrary: others });
+  return mixture([3, patch], [1, others]);
 }
 
 /**
@@ -140,15 +141,12 @@ function listing(resource: string): Arbitrary<Timeless<ClusterOperation>> {
 function life(context: FeatureContext, name: string): Arbitrary<ClusterPart> {
   return fc.constantFrom(...Object.keys(SUBJECTS)).chain((resource) => {
     const ref = objectRef(resource, NAMESPACE, name);
-    const round = fc.tuple(
-      fc.array(command(resource, name), { minLength: 3, maxLength: 3 }),
-      fc.oneof(listing(resource), command(resource, name)),
-    );
+    const round = fc.tuple(listOf(command(resource, name), 3), fc.oneof(listing(resource), command(resource, name)));
     return fc
       .record({
         atMs: episodeStart(context),
         by: session,
-        rounds: fc.array(round, { minLength: 2, maxLength: 4 }),
+        rounds: listOf(round, 2, 4),
         lagging: fc.option(anyApiServer(context), { freq: 2 }),
       })
       .map(({ atMs, by, rounds, lagging }) => ({

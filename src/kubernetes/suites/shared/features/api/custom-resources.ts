@@ -3,9 +3,9 @@ import { listOf, objectWith } from "../../../../../../properties/apiserver/kinds
 import { weighted } from "../../../../../engine/generators/arbitrary.ts";
 import { type Arbitrary, fc } from "../../../../../engine/harness/suite/fast-check.ts";
 import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
+import { mixture, some, someOf } from "../../draws.ts";
 import type { ClusterPart, FeatureContext } from "../feature.ts";
-import { someOf } from "./patches.ts";
-import { type Command, command, inRounds, manifest, some } from "./rounds.ts";
+import { type Command, command, inRounds, manifest } from "./rounds.ts";
 
 interface Names {
   readonly plural: string;
@@ -89,14 +89,14 @@ export function ratchets(context: FeatureContext): Arbitrary<ClusterPart> {
     fc.constant({ size: null }),
     ...Object.entries(fields).map(([name, value]) => (value as Arbitrary<unknown>).map((one) => ({ [name]: one }))),
   );
-  const request = fc.oneof(
-    { weight: 1, arbitrary: someOf(fields).map((spec) => command.create(dial("tried", spec))) },
-    {
-      weight: 7,
-      arbitrary: fc
+  const request = mixture(
+    [1, someOf(fields).map((spec) => command.create(dial("tried", spec)))],
+    [
+      7,
+      fc
         .tuple(part, weighted([5, true], [1, false]))
         .map(([spec, dryRun]) => command.patch(dial("one", {}), { spec }, { dryRun })),
-    },
+    ],
   );
   const objects = fc.record(fields).map((spec) => [dials({}, {}, {}), dial("one", spec)]);
   return inRounds(context, { objects, change, request, count: 6 });

@@ -5,7 +5,7 @@
 
 import { type Arbitrary, fc } from "../../../../../engine/harness/suite/fast-check.ts";
 import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
-import { some } from "./rounds.ts";
+import { mixture, some, someOf } from "../../draws.ts";
 
 export const LABEL_KEYS = ["tier", "rank", "example.com/team"];
 export const LABEL_VALUES = ["a", "b", "", "1", "2", "10", "2x"];
@@ -20,17 +20,6 @@ const OWNERS = ["default", "kube-system", "verbs"];
 /** A map of up to two of the keys. */
 function mapOf<T>(keys: readonly string[], value: Arbitrary<T>): Arbitrary<Record<string, T>> {
   return some(keys, 1).chain((drawn) => fc.record(Object.fromEntries(drawn.map((key) => [key, value]))));
-}
-
-/** Generates an object that includes each of the fields with probability 1/2. */
-export function someOf(fields: Readonly<Record<string, Arbitrary<unknown>>>): Arbitrary<ManifestSpec> {
-  const entries = Object.entries(fields).map(([name, value]) =>
-    fc.oneof(
-      fc.constant([]),
-      value.map((drawn) => [[name, drawn] as const]),
-    ),
-  );
-  return fc.tuple(...entries).map((drawn) => Object.fromEntries(drawn.flat()));
 }
 
 const text = fc.constantFrom("a", "b");
@@ -121,14 +110,11 @@ export const jsonPatch = fc
       }),
       { freq: 4 },
     ),
-    fc.oneof(
-      { weight: 6, arbitrary: operationAt(entries, text, [...OPS, "copy"]) },
-      {
-        weight: 4,
-        arbitrary: operationAt(inList("finalizers"), fc.constantFrom(...FINALIZERS), ["remove", "test", "move"]),
-      },
-      { weight: 2, arbitrary: operationAt(inList("ownerReferences", "/controller"), fc.constant(false), OPS) },
-      { weight: 1, arbitrary: operationAt(["data/x", "/data/x/y", "/none/x"], text, ["add", "remove", "merge"]) },
+    mixture(
+      [6, operationAt(entries, text, [...OPS, "copy"])],
+      [4, operationAt(inList("finalizers"), fc.constantFrom(...FINALIZERS), ["remove", "test", "move"])],
+      [2, operationAt(inList("ownerReferences", "/controller"), fc.constant(false), OPS)],
+      [1, operationAt(["data/x", "/data/x/y", "/none/x"], text, ["add", "remove", "merge"])],
     ),
     fc.option(operationAt(inList("finalizers"), fc.constant("example.com/new"), ["add", "replace"]), { freq: 2 }),
   )

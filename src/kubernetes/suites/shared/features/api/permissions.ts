@@ -6,10 +6,11 @@ import { API_CLIENT_SIGNER } from "../../../../../../models/machinery/well-known
 import { weighted } from "../../../../../engine/generators/arbitrary.ts";
 import { type Arbitrary, fc } from "../../../../../engine/harness/suite/fast-check.ts";
 import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
+import { listOf, mixture, some } from "../../draws.ts";
 import { namespaceManifest } from "../../workloads.ts";
 import type { ClusterPart, FeatureContext } from "../feature.ts";
 import { bindingOf, policyOf } from "./policies.ts";
-import { type Command, changeOf, command, inRounds, manifest, some } from "./rounds.ts";
+import { type Command, changeOf, command, inRounds, manifest } from "./rounds.ts";
 
 const RBAC = `${RBAC_GROUP}/v1`;
 const NAMESPACES = ["east", "west"];
@@ -61,7 +62,7 @@ const rule: Arbitrary<PolicyRule> = fc
   })
   .map(withNames);
 
-const rules = fc.array(rule, { minLength: 1, maxLength: 3 });
+const rules = listOf(rule, 1, 3);
 
 const secret = (home: string, name: string) => manifest("v1", "Secret", home, name);
 const budget = (home: string, name: string) =>
@@ -119,7 +120,7 @@ export function authorization(context: FeatureContext): Arbitrary<ClusterPart> {
   return inRounds(context, {
     objects,
     change: changeOf(fc.oneof(...parts)),
-    request: fc.oneof({ weight: 10, arbitrary: request }, { weight: 1, arbitrary: nearNodes }),
+    request: mixture([10, request], [1, nearNodes]),
     count: 11,
   });
 }
@@ -156,8 +157,7 @@ const exemption: Arbitrary<PolicyRule> = fc
 /** A user who may write roles and bindings tries to grant more or less than they hold, also to themselves. */
 export function escalation(context: FeatureContext): Arbitrary<ClusterPart> {
   const as = "eve";
-  const grantsIn = (home: string) =>
-    fc.array(home === "" ? fc.oneof(grant, grant, pathGrant) : grant, { minLength: 1, maxLength: 2 });
+  const grantsIn = (home: string) => listOf(home === "" ? fc.oneof(grant, grant, pathGrant) : grant, 1, 2);
   const held = (home: string) =>
     fc
       .tuple(grantsIn(home), fc.option(exemption, { freq: 2 }))

@@ -9,11 +9,12 @@ import { DEFAULT_CAPABILITIES, SAFE_SYSCTLS } from "../../../../../../properties
 import { weighted } from "../../../../../engine/generators/arbitrary.ts";
 import { type Arbitrary, fc } from "../../../../../engine/harness/suite/fast-check.ts";
 import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
+import { mixture, sampleOf } from "../../draws.ts";
 import { overlay } from "../../overlay.ts";
 import { IMAGES, namespaceManifest } from "../../workloads.ts";
 import type { ClusterPart, FeatureContext } from "../feature.ts";
 import { RESTRICTED_SPEC, SPEC_CHANGES } from "../security.ts";
-import { type Command, command, inRounds, manifest, some } from "./rounds.ts";
+import { type Command, command, inRounds, manifest } from "./rounds.ts";
 
 const NAMESPACE = "standards";
 
@@ -173,7 +174,7 @@ function standardsAt(version: string | null): Arbitrary<Command> {
  * them differently. The standard that is set last stays in force for the requests that follow.
  */
 const acrossVersions = fc.constantFrom(...BY_VERSION).chain(([minor, changes]) =>
-  some(changes, Math.min(changes.length, 5), Math.min(changes.length, 5))
+  sampleOf(changes, 5)
     .chain((drawn) =>
       fc.tuple(
         fc.tuple(...drawn.map((change) => created(change))),
@@ -206,10 +207,7 @@ export function podSecurityStandards(context: FeatureContext): Arbitrary<Cluster
       labelled({ [`${mode}-version`]: mode === "audit" ? "v1.01" : "1.30" }),
     ]),
   );
-  const request = fc.oneof(
-    { weight: 5, arbitrary: fc.constantFrom(...CHANGES).chain((change) => created(change)) },
-    { weight: 1, arbitrary: others },
-  );
+  const request = mixture([5, fc.constantFrom(...CHANGES).chain((change) => created(change))], [1, others]);
   const objects = fc.constant([namespaceManifest(NAMESPACE), RESIDENT]);
   return inRounds(context, { objects, change: acrossVersions, request, count: 10 });
 }

@@ -8,12 +8,13 @@ import {
 import { weighted } from "../../../../../engine/generators/arbitrary.ts";
 import { type Arbitrary, fc } from "../../../../../engine/harness/suite/fast-check.ts";
 import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
+import { some } from "../../draws.ts";
 import { anyNode } from "../../episode.ts";
 import { overlay } from "../../overlay.ts";
 import { IMAGES } from "../../workloads.ts";
 import type { ClusterPart, FeatureContext } from "../feature.ts";
 import { barePod } from "../lifecycle/actions.ts";
-import { changeOf, command, inRounds, manifest, some } from "./rounds.ts";
+import { changeOf, command, inRounds, manifest } from "./rounds.ts";
 
 const POD = barePod({ name: "tried" });
 

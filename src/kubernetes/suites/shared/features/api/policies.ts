@@ -11,10 +11,11 @@ import {
 import { weighted } from "../../../../../engine/generators/arbitrary.ts";
 import { type Arbitrary, fc } from "../../../../../engine/harness/suite/fast-check.ts";
 import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
+import { some } from "../../draws.ts";
 import { namespaceManifest } from "../../workloads.ts";
 import type { ClusterPart, FeatureContext } from "../feature.ts";
 import { definitionOf } from "../lifecycle/definitions.ts";
-import { changeOf, command, inRounds, manifest, some } from "./rounds.ts";
+import { changeOf, command, inRounds, manifest } from "./rounds.ts";
 
 type Phase = "Validating" | "Mutating";
 

@@ -10,6 +10,7 @@ import { type Arbitrary, fc } from "../../../../../engine/harness/suite/fast-che
 import type { Fault } from "../../../../../engine/simulator/faults.ts";
 import type { ClusterOperation } from "../../../../cluster/scenario/operations.ts";
 import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
+import { listOf } from "../../draws.ts";
 import { episodeStart, objectRef, session } from "../../episode.ts";
 import { laggingServer } from "../../episodes/watch-delays.ts";
 import type { ClusterPart, FeatureContext } from "../feature.ts";
@@ -74,11 +75,6 @@ export function changeOf(versions: Arbitrary<ManifestSpec>): Arbitrary<readonly 
   );
 }
 
-/** Generates between `minLength` and `maxLength` of the values, in random order. Each length is equally likely. */
-export function some<T>(values: readonly T[], minLength = 0, maxLength = 2): Arbitrary<T[]> {
-  return fc.shuffledSubarray([...values], { minLength, maxLength });
-}
-
 interface Rounds {
   /** The objects that exist from the start. */
   readonly objects: Arbitrary<readonly ManifestSpec[]>;
@@ -113,13 +109,7 @@ export function faultsOf({ cast }: FeatureContext, atMs: number): Arbitrary<read
 export function inRounds(context: FeatureContext, { objects, change, request, count }: Rounds): Arbitrary<ClusterPart> {
   const round = episodeStart(context, 1000).chain((atMs) =>
     fc
-      .tuple(
-        change,
-        fc.array(request, { minLength: count, maxLength: count }),
-        session,
-        fc.option(session, { freq: 2 }),
-        faultsOf(context, atMs - 1),
-      )
+      .tuple(change, listOf(request, count), session, fc.option(session, { freq: 2 }), faultsOf(context, atMs - 1))
       .map(([changes, requests, first, second, faults]) => ({
         faults,
         workload: [
@@ -128,7 +118,7 @@ export function inRounds(context: FeatureContext, { objects, change, request, co
         ],
       })),
   );
-  return fc.tuple(objects, fc.array(round, { minLength: ROUNDS, maxLength: ROUNDS })).map(([first, rounds]) => ({
+  return fc.tuple(objects, listOf(round, ROUNDS)).map(([first, rounds]) => ({
     objects: first,
     system: { config: { apiServer: { disableAdmissionPlugins: [] } } },
     workload: rounds.flatMap(({ workload }) => workload),

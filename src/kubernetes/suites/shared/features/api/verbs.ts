@@ -3,6 +3,7 @@
 import { weighted } from "../../../../../engine/generators/arbitrary.ts";
 import { type Arbitrary, fc } from "../../../../../engine/harness/suite/fast-check.ts";
 import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
+import { listOf, mixture, some, someOf } from "../../draws.ts";
 import { episodeStart, session } from "../../episode.ts";
 import type { ClusterPart, FeatureContext } from "../feature.ts";
 import {
@@ -13,10 +14,9 @@ import {
   labelChanges,
   labels,
   mergePatch,
-  someOf,
   strategicPatch,
 } from "./patches.ts";
-import { type Command, faultsOf, manifest, some } from "./rounds.ts";
+import { type Command, faultsOf, manifest } from "./rounds.ts";
 
 /**
  * Two namespaces, of which one name is a prefix of the other, so that their keys in the store share that prefix too.
@@ -43,18 +43,14 @@ function request(verb: string, ...parts: readonly Arbitrary<object>[]): Arbitrar
   return fc.tuple(...parts).map((drawn) => Object.assign({ kind: "raw", verb }, ...drawn));
 }
 
-export function anyOf<T>(...choices: readonly (readonly [weight: number, arbitrary: Arbitrary<T>])[]): Arbitrary<T> {
-  return fc.oneof(...choices.map(([weight, arbitrary]) => ({ weight, arbitrary })));
-}
-
 function selectorOf(term: Arbitrary<string>): Arbitrary<string> {
-  return fc.array(term, { minLength: 1, maxLength: 2 }).map((terms) => terms.join(","));
+  return listOf(term, 1, 2).map((terms) => terms.join(","));
 }
 
 const labelTerm = fc
   .tuple(fc.constantFrom(...LABEL_KEYS), some(LABEL_VALUES, 2, 3), fc.constantFrom(1, 2, 10))
   .chain(([key, [one, ...more], bound]) =>
-    anyOf(
+    mixture(
       [4, fc.constantFrom(`${key}=${one}`, `${key}==${one}`, `${key}!=${one}`, ` ${key} != ${one}`)],
       [4, fc.constantFrom(`${key} in (${one},${more})`, `${key} notin (${one}, ${more})`, `${key} in(${more})`)],
       [4, fc.constantFrom(key, `!${key}`)],
@@ -81,7 +77,7 @@ function fieldTerm(resource: string): Arbitrary<string> {
         values.flatMap((value) => ["=", "==", "!=", "!="].map((operator) => `${field}${operator}${value}`)),
       ),
     );
-  return anyOf(
+  return mixture(
     [16, among({ "metadata.name": NAMES, "metadata.namespace": NAMESPACES })],
     [resource === "pods" ? 24 : 1, among(POD_FIELDS)],
     [1, fc.constant("metadata.name")],
@@ -96,7 +92,7 @@ export function selection(resource: string, namespaces: Arbitrary<string>): Arbi
 
 export function reads(resource: string): Arbitrary<Command> {
   const selected = selection(resource, fc.oneof(namespace, fc.constant("")));
-  const version = anyOf(
+  const version = mixture(
     [
       6,
       weighted([2, "configmaps"], [1, resource])
@@ -117,7 +113,7 @@ export function reads(resource: string): Arbitrary<Command> {
     .map(
       ([drawn, chunkSize]) => ({ kind: "get", labelSelector: "", fieldSelector: "", ...drawn, chunkSize }) as Command,
     );
-  return anyOf(
+  return mixture(
     [1, request("get", targetOf(resource), version)],
     [
       3,
@@ -178,7 +174,7 @@ export const configMapWrites = targetOf("configmaps").chain((target) => {
   const patch = (type: string, body: Arbitrary<unknown>, more: Arbitrary<object> = fc.constant({})) =>
     request("patch", fc.constant({ ...target, type }), fc.record({ patch: body }), writing, more);
   const { name: _, ...collection } = target;
-  return anyOf(
+  return mixture(
     [2, request("create", fc.constant(collection), fc.record({ object }), writing)],
     [3, update(target, object)],
     [2, patch("merge", mergePatch)],
@@ -201,7 +197,7 @@ const podWrites = targetOf("pods").chain((target) => {
     }),
   );
   const relabelled = labelChanges.map((drawn) => ({ patch: { metadata: { labels: drawn } } }));
-  return anyOf(
+  return mixture(
     [4, request("create", fc.constant(collection), fc.record({ object }))],
     [3, request("patch", fc.constant(target), relabelled)],
     [1, deletion(target)],
@@ -231,7 +227,7 @@ function others(): Arbitrary<Command> {
     .nat(3)
     .map((replicas) => manifest("autoscaling/v1", "Scale", IDLE.namespace, IDLE.name, { spec: { replicas } }));
   const type = fc.constantFrom("merge", "strategic", "apply");
-  return anyOf(
+  return mixture(
     [1, request("get", ofScale, fc.record({ resourceVersion: fc.constantFrom("", "0") }))],
     [1, update(target, scale, { subresource: "scale" })],
     [1, request("patch", ofScale, fc.record({ type, patch: scale, force: fc.constant(true) }), writing)],
@@ -239,7 +235,7 @@ function others(): Arbitrary<Command> {
   );
 }
 
-const anyRequest = anyOf(
+const anyRequest = mixture(
   [14, configMapWrites],
   [5, reads("configmaps")],
   [2, podWrites],
@@ -255,7 +251,7 @@ export const watchCache = fc.record({
 });
 
 export function verbs(context: FeatureContext): Arbitrary<ClusterPart> {
-  const requests = fc.array(fc.tuple(anyRequest, session), { minLength: REQUESTS, maxLength: REQUESTS });
+  const requests = listOf(fc.tuple(anyRequest, session), REQUESTS);
   const round = episodeStart(context, 2000).chain((atMs) =>
     fc.tuple(requests, fc.constantFrom(1, 10, 40), faultsOf(context, atMs - 1)).map(([drawn, gapMs, faults]) => ({
       faults,
@@ -265,12 +261,10 @@ export function verbs(context: FeatureContext): Arbitrary<ClusterPart> {
   const first = NAMESPACES.flatMap((namespace) =>
     NAMES.map((name) => labels.map((drawn) => configMap({ namespace, name }, { metadata: { labels: drawn } }))),
   );
-  return fc
-    .tuple(fc.tuple(...first), fc.array(round, { minLength: ROUNDS, maxLength: ROUNDS }), watchCache)
-    .map(([maps, rounds, apiServer]) => ({
-      objects: [...NAMESPACES.map((one) => manifest("v1", "Namespace", "", one)), ...maps, DEPLOYMENT, budget(1)],
-      system: { config: { apiServer } },
-      workload: rounds.flatMap(({ workload }) => workload),
-      faults: rounds.flatMap(({ faults }) => faults),
-    }));
+  return fc.tuple(fc.tuple(...first), listOf(round, ROUNDS), watchCache).map(([maps, rounds, apiServer]) => ({
+    objects: [...NAMESPACES.map((one) => manifest("v1", "Namespace", "", one)), ...maps, DEPLOYMENT, budget(1)],
+    system: { config: { apiServer } },
+    workload: rounds.flatMap(({ workload }) => workload),
+    faults: rounds.flatMap(({ faults }) => faults),
+  }));
 }

@@ -2,6 +2,7 @@ import { merged, weighted } from "../../../../../engine/generators/arbitrary.ts"
 import { type Arbitrary, fc } from "../../../../../engine/harness/suite/fast-check.ts";
 import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
 import type { WorkloadPlan } from "../../../../cluster/scenario/workload-plan.ts";
+import { listOf, mixture } from "../../draws.ts";
 import { kubectl, objectRef } from "../../episode.ts";
 import { IMAGES, resourceOf } from "../../workloads.ts";
 import { withTimeouts } from "../batch/disturbances.ts";
@@ -27,36 +28,30 @@ function loadOf([cpu, memory]: readonly [number, number]) {
   return { annotations: { "load.seatrial/cpu": `${cpu}m`, "load.seatrial/memory": `${memory}Mi` } };
 }
 
-const load = fc.oneof({ weight: 2, arbitrary: usualLoad }, { weight: 1, arbitrary: extremeLoad }).map(loadOf);
+const load = mixture([2, usualLoad], [1, extremeLoad]).map(loadOf);
 
 const utilization = fc.record({ type: fc.constant("Utilization"), averageUtilization: fc.constantFrom(60, 100, 150) });
 const average = (averageValue: string) => fc.constant({ type: "AverageValue", averageValue });
 
-const source = fc.oneof(
-  {
-    weight: 3,
-    arbitrary: fc.record({ name: fc.constant("cpu"), target: fc.oneof(utilization, utilization, average("100m")) }),
-  },
-  { weight: 1, arbitrary: fc.record({ name: fc.constant("memory"), target: fc.oneof(utilization, average("64Mi")) }) },
+const source = mixture(
+  [3, fc.record({ name: fc.constant("cpu"), target: fc.oneof(utilization, utilization, average("100m")) })],
+  [1, fc.record({ name: fc.constant("memory"), target: fc.oneof(utilization, average("64Mi")) })],
 );
 
 /** The source of a custom metric. No metrics adapter serves it, so the autoscaler treats it as invalid. */
 const CUSTOM = { metric: { name: "requests" }, target: { type: "AverageValue", averageValue: "10" } };
 
-const metric = fc.oneof(
-  { weight: 6, arbitrary: source.map((resource) => ({ type: "Resource", resource })) },
-  {
-    weight: 2,
-    arbitrary: source.map((one) => ({ type: "ContainerResource", containerResource: { ...one, container: "main" } })),
-  },
-  {
-    weight: 1,
-    arbitrary: fc.constantFrom<object[]>(
+const metric = mixture(
+  [6, source.map((resource) => ({ type: "Resource", resource }))],
+  [2, source.map((one) => ({ type: "ContainerResource", containerResource: { ...one, container: "main" } }))],
+  [
+    1,
+    fc.constantFrom<object[]>(
       { type: "Pods", pods: CUSTOM },
       { type: "External", external: CUSTOM },
       { type: "Object", object: { ...CUSTOM, describedObject: { apiVersion: "v1", kind: "Service", name: "web" } } },
     ),
-  },
+  ],
 );
 
 const policy = fc.oneof(
@@ -68,7 +63,7 @@ const rules = fc.record(
   {
     stabilizationWindowSeconds: seconds(0, 8),
     selectPolicy: weighted([3, "Max"], [3, "Min"], [1, "Disabled"]),
-    policies: fc.array(policy, { minLength: 1, maxLength: 2 }),
+    policies: listOf(policy, 1, 2),
     tolerance: fc.constantFrom("0.02", "0.2"),
   },
   { requiredKeys: [] },
@@ -76,7 +71,7 @@ const rules = fc.record(
 
 const limits = fc.record({ minReplicas: fc.constantFrom(1, 1, 2), maxReplicas: fc.integer({ min: 2, max: 6 }) });
 
-const metrics = fc.array(metric, { maxLength: 2 });
+const metrics = listOf(metric, 0, 2);
 const behavior = fc.record({ scaleUp: rules, scaleDown: rules }, { requiredKeys: [] });
 
 /**
@@ -100,12 +95,13 @@ const settings = fc.record({
 export const slowRules = fc.record({
   stabilizationWindowSeconds: fc.constant(0),
   selectPolicy: fc.constantFrom("Max", "Min"),
-  policies: fc.array(
+  policies: listOf(
     fc.oneof(
       fc.record({ type: fc.constant("Pods"), value: fc.constantFrom(1, 1, 2), periodSeconds: seconds(3, 12) }),
       fc.record({ type: fc.constant("Percent"), value: fc.constantFrom(10, 34, 50), periodSeconds: seconds(3, 12) }),
     ),
-    { minLength: 1, maxLength: 2 },
+    1,
+    2,
   ),
 });
 
@@ -152,22 +148,16 @@ function patching(plan: WorkloadPlan, patches: Arbitrary<ManifestSpec>): Arbitra
  * while, the target may have two autoscalers.
  */
 function changingLoad(plan: WorkloadPlan, context: FeatureContext) {
-  const change = patching(
-    plan,
-    fc.oneof(
-      { weight: 4, arbitrary: fc.record({ metadata: load }) },
-      { weight: 1, arbitrary: fc.record({ spec: limits }) },
-    ),
-  );
+  const change = patching(plan, mixture([4, fc.record({ metadata: load })], [1, fc.record({ spec: limits })]));
   const rival = { ...refOf(plan), name: `rival-of-${plan.name}` };
   const create: Step = (atMs, session) =>
     kubectl.apply(atMs, session, [autoscalerOf(plan, { name: rival.name }, { maxReplicas: 6 })]);
   const remove: Step = (atMs, session) => kubectl.delete(atMs, session, rival);
   return {
     autoscaler: fc.tuple(fc.option(load), autoscalerSpec).map(([load, spec]) => autoscalerOf(plan, load, spec)),
-    steps: fc.oneof(
-      { weight: 4, arbitrary: inTurn(context, change, SETTLE, change, SETTLE, change) },
-      { weight: 1, arbitrary: inTurn(context, fc.constant(create), SETTLE, change, SETTLE, fc.constant(remove)) },
+    steps: mixture(
+      [4, inTurn(context, change, SETTLE, change, SETTLE, change)],
+      [1, inTurn(context, fc.constant(create), SETTLE, change, SETTLE, fc.constant(remove))],
     ),
   };
 }

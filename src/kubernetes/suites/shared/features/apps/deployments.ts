@@ -1,5 +1,6 @@
 import { fc } from "../../../../../engine/harness/suite/fast-check.ts";
 import type { WorkloadPlan } from "../../../../cluster/scenario/workload-plan.ts";
+import { mixture } from "../../draws.ts";
 import { workloadRef } from "../../episode.ts";
 import type { FeatureTable } from "../feature.ts";
 import {
@@ -91,7 +92,7 @@ export const DEPLOYMENT_FEATURES: FeatureTable = {
     weight: 1.5,
     forWorkload: (plan, context) => {
       const change = fc.oneof(rollout(plan), slowRollout(plan), scale(plan));
-      const end = fc.oneof({ weight: 4, arbitrary: pause(plan, false) }, { weight: 1, arbitrary: scale(plan) });
+      const end = mixture([4, pause(plan, false)], [1, scale(plan)]);
       const changed = inTurn(context, change, pause(plan, true), fc.oneof(rollout(plan), scale(plan)), end);
       // The new set has all its replicas when the pause begins, so the old ones go in spite of it.
       const surge = patchSpec(plan, fc.constant(FULL_SURGE));

@@ -4,11 +4,11 @@ import { type Arbitrary, fc } from "../../../../../engine/harness/suite/fast-che
 import type { ClusterOperation } from "../../../../cluster/scenario/operations.ts";
 import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
 import { WORKLOAD_KINDS, type WorkloadKind, type WorkloadPlan } from "../../../../cluster/scenario/workload-plan.ts";
+import { listOf, mixture } from "../../draws.ts";
 import { anyNode, anyOf, type ClusterEpisode, episodeStart, kubectl, objectRef, session } from "../../episode.ts";
 import { delayedWatchEvents } from "../../episodes/watch-delays.ts";
 import { IMAGES } from "../../workloads.ts";
 import { controllerSettings, type FeatureContext, type FeatureTable } from "../feature.ts";
-import { upTo } from "./changes.ts";
 import { heldRequests } from "./disturbances.ts";
 
 const amount = fc.constantFrom<(number | string)[]>(0, 1, 1, 2, 3, "0%", "25%", "34%", "50%", "67%", "75%", "100%");
@@ -17,10 +17,10 @@ const amount = fc.constantFrom<(number | string)[]>(0, 1, 1, 2, 3, "0%", "25%", 
  * Generates the limit of a disruption budget. The other of `minAvailable` and `maxUnavailable` is null, so that a patch
  * with this value removes it.
  */
-export const limit: Arbitrary<ManifestSpec> = fc.oneof(
-  { weight: 6, arbitrary: amount.map((minAvailable) => ({ minAvailable, maxUnavailable: null })) },
-  { weight: 6, arbitrary: amount.map((maxUnavailable) => ({ minAvailable: null, maxUnavailable })) },
-  { weight: 1, arbitrary: fc.constant({ minAvailable: null, maxUnavailable: null }) },
+export const limit: Arbitrary<ManifestSpec> = mixture(
+  [6, amount.map((minAvailable) => ({ minAvailable, maxUnavailable: null }))],
+  [6, amount.map((maxUnavailable) => ({ minAvailable: null, maxUnavailable }))],
+  [1, fc.constant({ minAvailable: null, maxUnavailable: null })],
 );
 
 const unhealthyPolicy = fc.constantFrom(null, "IfHealthyBudget", "AlwaysAllow");
@@ -170,7 +170,7 @@ function drain(atMs: number, session: number, node: string): readonly ClusterOpe
 function drains(context: FeatureContext, fromMs?: number, countMin = 1): Arbitrary<readonly ClusterOperation[]> {
   const one = fc.tuple(fc.constantFrom(0, 0, 1500), session, anyNode(context));
   return fc
-    .tuple(episodeStart(context, 5000, fromMs), upTo(2, one, countMin))
+    .tuple(episodeStart(context, 5000, fromMs), listOf(one, countMin, 2))
     .map(([atMs, drawn]) => drawn.flatMap(([afterMs, session, node]) => drain(atMs + afterMs, session, node)));
 }
 

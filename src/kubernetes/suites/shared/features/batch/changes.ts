@@ -39,11 +39,6 @@ export function specChanges(
     );
 }
 
-/** Generates an array of `minLength` to `maxLength` values. */
-export function upTo<T>(maxLength: number, value: Arbitrary<T>, minLength = 0): Arbitrary<T[]> {
-  return fc.array(value, { minLength, maxLength, size: "max" });
-}
-
 /** Generates a series of spec patches that toggle `suspend`, starting with the opposite of `isSuspended`. */
 export function suspensions(isSuspended: boolean): Arbitrary<readonly ManifestSpec[]> {
   const counts = isSuspended ? fc.constantFrom(0, 1, 1, 1, 3) : fc.constantFrom(1, 2, 2, 2, 4);

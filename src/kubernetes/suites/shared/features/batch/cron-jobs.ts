@@ -5,10 +5,11 @@ import { fc } from "../../../../../engine/harness/suite/fast-check.ts";
 import type { Fault } from "../../../../../engine/simulator/faults.ts";
 import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
 import type { WorkloadPlan } from "../../../../cluster/scenario/workload-plan.ts";
+import { listOf } from "../../draws.ts";
 import { kubectl, objectRef, session, workloadRef } from "../../episode.ts";
 import { IMAGES } from "../../workloads.ts";
 import type { FeatureContext, FeatureTable } from "../feature.ts";
-import { specChanges, suspensions, upTo, whileJobsRun } from "./changes.ts";
+import { specChanges, suspensions, whileJobsRun } from "./changes.ts";
 import { anyRule, atRule, heldRequests, lateEvents } from "./disturbances.ts";
 
 const CRON_JOBS = ["CronJob"] as const;
@@ -66,8 +67,8 @@ export const CRON_JOB_FEATURES: FeatureTable = {
     kinds: CRON_JOBS,
     weight: 3,
     forWorkload(plan, context) {
-      const step = fc.record({ limits: upTo(1, historyLimits), succeeds: weighted([2, true], [1, false]) });
-      return fc.tuple(whileJobsRun(context), session, upTo(5, step, 3)).map(([fromMs, session, steps]) => {
+      const step = fc.record({ limits: listOf(historyLimits, 0, 1), succeeds: weighted([2, true], [1, false]) });
+      return fc.tuple(whileJobsRun(context), session, listOf(step, 3, 5)).map(([fromMs, session, steps]) => {
         const timeOf = (i: number) => Math.min(fromMs + i * 1100, context.chaosMs);
         const limit = (i: number, spec: ManifestSpec) => kubectl.patch(timeOf(i), session, workloadRef(plan), { spec });
         const runs = steps.flatMap(({ limits, succeeds }, i) => [
@@ -111,7 +112,7 @@ export const CRON_JOB_FEATURES: FeatureTable = {
           }) as const,
       );
       const start = fc.oneof(atStatus, atStatus, fc.record({ atMs: whileJobsRun(context) }));
-      return fc.tuple(upTo(3, start, 1), session).map(([starts, session]) => ({
+      return fc.tuple(listOf(start, 1, 3), session).map(([starts, session]) => ({
         workload: starts.map((start) => ({
           ...kubectl.delete(0, session, objectRef("jobs", namespace, `${name}-*`)),
           ...start,
@@ -169,7 +170,7 @@ export const CRON_JOB_FEATURES: FeatureTable = {
       if (!plans.some(({ kind }) => kind === "CronJob")) return null;
       const atMs = fc.integer({ min: Math.ceil(chaosMs / 2), max: chaosMs });
       const jump = fc.tuple(atMs, fc.constantFrom(60_000, 150_000, 900_000));
-      return upTo(2, jump, 1).map((jumps) => ({
+      return listOf(jump, 1, 2).map((jumps) => ({
         faults: jumps.flatMap(([atMs, byMs]) => clockJumps(context, { atMs }, byMs)),
       }));
     },

@@ -2,10 +2,11 @@ import { note } from "../../../../../../models/controllers/job/notes.ts";
 import { type Arbitrary, fc } from "../../../../../engine/harness/suite/fast-check.ts";
 import type { Fault } from "../../../../../engine/simulator/faults.ts";
 import type { WorkloadPlan } from "../../../../cluster/scenario/workload-plan.ts";
+import { listOf } from "../../draws.ts";
 import { kubectl, session } from "../../episode.ts";
 import { delayedWatchEvents } from "../../episodes/watch-delays.ts";
 import type { FeatureContext, FeatureTable } from "../feature.ts";
-import { jobRef, upTo } from "./changes.ts";
+import { jobRef } from "./changes.ts";
 import { anyRule, heldRequests, lateEvents, restartAfter } from "./disturbances.ts";
 
 /**
@@ -34,7 +35,7 @@ export const JOB_FAULT_FEATURES: FeatureTable = {
         note.folded,
       );
       const lag = lateEvents(context, start, "pods", "pods", "pods", "jobs");
-      return withJobs(context, upTo(4, lag, 2));
+      return withJobs(context, listOf(lag, 2, 4));
     },
   },
   // A request times out, and takes effect later.
@@ -46,7 +47,7 @@ export const JOB_FAULT_FEATURES: FeatureTable = {
         .chain(([rule, request]) =>
           anyRule(rule).map((start) => heldRequests(context, request, start, requestTimeoutMs + 300)),
         );
-      return withJobs(context, upTo(2, late, 1));
+      return withJobs(context, listOf(late, 1, 2));
     },
   },
   // Somebody labels the Jobs while a status is on its way, so that it meets a conflict.
@@ -56,7 +57,7 @@ export const JOB_FAULT_FEATURES: FeatureTable = {
       const jobs = context.plans.filter(isJob).map(jobRef);
       const start = anyRule(note.complete, note.complete, note.backoff, note.counted, note.finalizerRemoved);
       if (jobs.length === 0) return null;
-      return fc.tuple(upTo(3, start, 2), session).map(([starts, session]) => ({
+      return fc.tuple(listOf(start, 2, 3), session).map(([starts, session]) => ({
         faults: starts.flatMap((start) => heldRequests(context, "update jobs/status", start, 200)),
         workload: starts.flatMap((start, i) =>
           jobs.map((job) => ({ ...kubectl.label(0, session, job, { contested: `${i}` }), ...start })),

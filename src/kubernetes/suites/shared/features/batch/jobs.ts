@@ -4,11 +4,12 @@ import { mostly, weighted } from "../../../../../engine/generators/arbitrary.ts"
 import { type Arbitrary, fc } from "../../../../../engine/harness/suite/fast-check.ts";
 import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
 import type { WorkloadPlan } from "../../../../cluster/scenario/workload-plan.ts";
+import { listOf } from "../../draws.ts";
 import { episodeStart, kubectl, objectRef, session, workloadRef } from "../../episode.ts";
 import { delayedWatchEvents } from "../../episodes/watch-delays.ts";
 import { IMAGES, manifestsOf } from "../../workloads.ts";
 import { controllerSettings, type FeatureContext, type FeatureTable } from "../feature.ts";
-import { jobRef, pauseMs, specChanges, suspensions, upTo, whileJobsRun } from "./changes.ts";
+import { jobRef, pauseMs, specChanges, suspensions, whileJobsRun } from "./changes.ts";
 import { anyRule, withTimeouts } from "./disturbances.ts";
 import { JOB_FAULT_FEATURES } from "./job-faults.ts";
 
@@ -48,7 +49,7 @@ export const JOB_FEATURES: FeatureTable = {
     kinds: JOBS,
     weight: 1.5,
     forWorkload: ({ name, namespace, kind }) =>
-      fc.tuple(upTo(4, anyRule(note.finalizerRemoved, note.folded), 2), session).map(([starts, session]) => ({
+      fc.tuple(listOf(anyRule(note.finalizerRemoved, note.folded), 2, 4), session).map(([starts, session]) => ({
         job: kind === "Job" ? { completions: 2, parallelism: 1 } : {},
         workload: starts.map((start) => ({
           ...kubectl.delete(0, session, objectRef("pods", namespace, `${name}-*`)),
@@ -104,14 +105,14 @@ export const JOB_FEATURES: FeatureTable = {
         plan,
         context,
         fc.record({ backoffLimit: int(0, 3) }),
-        upTo(1, fc.record({ backoffLimit: int(0, 3) })),
+        listOf(fc.record({ backoffLimit: int(0, 3) }), 0, 1),
       ),
   },
   jobDeadline: {
     kinds: JOBS,
     forWorkload(plan, context) {
       const deadline = fc.record({ activeDeadlineSeconds: fc.constantFrom(0, 1, 2, 3, 4, 5, 7, 10, 15) });
-      return withChanges(plan, context, deadline, upTo(1, deadline));
+      return withChanges(plan, context, deadline, listOf(deadline, 0, 1));
     },
   },
   // Nothing happens to its pods, so only the deadline can wake the controller.
@@ -138,7 +139,7 @@ export const JOB_FEATURES: FeatureTable = {
     weight: 1.3,
     forWorkload(plan, context) {
       const parallelism = fc.record({ parallelism: fc.constantFrom(0, 1, 1, 2, 3, 4, 5) });
-      return withChanges(plan, context, fc.record({ parallelism: int(1, 5) }), upTo(3, parallelism, 1));
+      return withChanges(plan, context, fc.record({ parallelism: int(1, 5) }), listOf(parallelism, 1, 3));
     },
   },
   jobShrinks: {
@@ -165,7 +166,7 @@ export const JOB_FEATURES: FeatureTable = {
     groups: ["completions"],
     forWorkload(plan, context) {
       const resized = int(0, 5).map((count) => ({ completions: count, parallelism: count }));
-      return withChanges(plan, context, indexedSpec, upTo(2, resized));
+      return withChanges(plan, context, indexedSpec, listOf(resized, 0, 2));
     },
   },
   indexLimits: {
@@ -201,7 +202,7 @@ export const JOB_FEATURES: FeatureTable = {
     weight: 1.2,
     forWorkload(plan, context) {
       const ttl = fc.record({ ttlSecondsAfterFinished: fc.constantFrom(0, 1, 3, 6, 10) });
-      return withChanges(plan, context, ttl, upTo(2, ttl));
+      return withChanges(plan, context, ttl, listOf(ttl, 0, 2));
     },
   },
   managedBy: {
@@ -313,7 +314,7 @@ function interruptedIndex(plan: WorkloadPlan, context: FeatureContext) {
 /** Deletes any pod of the Job, and then perhaps others, or those of certain indexes. */
 function podDeletions({ name, namespace }: WorkloadPlan, { chaosMs }: FeatureContext, startMs: Arbitrary<number>) {
   return fc
-    .tuple(startMs, pauseMs, session, upTo(3, fc.constantFrom("", "", "0-", "1-")))
+    .tuple(startMs, pauseMs, session, listOf(fc.constantFrom("", "", "0-", "1-"), 0, 3))
     .map(([fromMs, everyMs, session, indexes]) =>
       ["", ...indexes].map((index, i) => {
         const atMs = Math.min(fromMs + i * everyMs, chaosMs);
@@ -378,7 +379,7 @@ const successRule = fc.constantFrom<ManifestSpec[]>(
 
 /** Generates the fields of an Indexed Job, which may have a success policy. */
 export const indexedSpec: Arbitrary<ManifestSpec> = fc
-  .tuple(int(1, 5), int(1, 4), fc.option(upTo(2, successRule, 1), { freq: 2 }))
+  .tuple(int(1, 5), int(1, 4), fc.option(listOf(successRule, 1, 2), { freq: 2 }))
   .map(([completions, parallelism, rules]) => ({
     completionMode: "Indexed",
     completions,
@@ -408,7 +409,7 @@ const failureCause = fc.constantFrom<ManifestSpec[]>(
 export function failurePolicy(...moreActions: string[]): Arbitrary<ManifestSpec> {
   const action = fc.constantFrom("Ignore", "Count", "FailJob", ...moreActions);
   const rule = fc.tuple(action, failureCause).map(([action, cause]) => ({ action, ...cause }));
-  return upTo(3, rule, 1).map((rules) => ({
+  return listOf(rule, 1, 3).map((rules) => ({
     podFailurePolicy: { rules },
     ...(rules.some(({ action }) => action === "Ignore") && LAST_RESORT),
   }));

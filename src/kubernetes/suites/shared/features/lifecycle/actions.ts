@@ -3,6 +3,7 @@
 import { type Arbitrary, fc } from "../../../../../engine/harness/suite/fast-check.ts";
 import type { ClusterOperation } from "../../../../cluster/scenario/operations.ts";
 import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
+import { listOf } from "../../draws.ts";
 import { type ClusterEpisodeContext, episodeStart, kubectl, objectRef } from "../../episode.ts";
 import { PERTURBATION_KINDS, perturbationOf } from "../../episodes/perturbed-changes.ts";
 import { IMAGES } from "../../workloads.ts";
@@ -39,7 +40,7 @@ export function timeline(
   action: Arbitrary<Action>,
   count: number,
 ): Arbitrary<readonly ClusterOperation[]> {
-  const actions = fc.array(action, { minLength: Math.ceil(count / 2), maxLength: count, size: "max" });
+  const actions = listOf(action, Math.ceil(count / 2), count);
   return fc.tuple(episodeStart(context, count * 1500), actions).chain(([startMs, drawn]) => sequence(startMs, drawn));
 }
 
@@ -75,7 +76,7 @@ export function perturbed(work: ControllerWork, features: FeatureTable): Feature
     const one = fc
       .constantFrom(...times)
       .chain((atMs) => perturbationOf(component, Math.max(0, atMs - 1), context, OF_MANAGER));
-    return fc.array(one, { maxLength: 2 }).map((more) => ({ ...part, faults: [...faults, ...more.flat()] }));
+    return listOf(one, 0, 2).map((more) => ({ ...part, faults: [...faults, ...more.flat()] }));
   };
   return Object.fromEntries(
     Object.entries(features).map(([name, feature]): [string, Feature] => [

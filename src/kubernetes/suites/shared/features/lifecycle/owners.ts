@@ -5,6 +5,7 @@ import type { Fault } from "../../../../../engine/simulator/faults.ts";
 import type { ClusterOperation } from "../../../../cluster/scenario/operations.ts";
 import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
 import { WORKLOAD_KINDS } from "../../../../cluster/scenario/workload-plan.ts";
+import { listOf, mixture, oneIn } from "../../draws.ts";
 import { episodeStart, kubectl, objectRef, workloadRef } from "../../episode.ts";
 import { delayedWatchEvents } from "../../episodes/watch-delays.ts";
 import { overlay } from "../../overlay.ts";
@@ -68,22 +69,17 @@ function ownersFor(members: readonly Member[], at: number): Arbitrary<readonly M
   const to = (owners: readonly Member[]) =>
     fc.tuple(fc.constantFrom(...owners), mostly(true)).map(([owner, blocks]) => referenceTo(owner, blocks));
   const others = to(members.toSpliced(at, 1));
-  if (at === 0)
-    return weighted([7, 0], [1, 1]).chain((length) => fc.array(others, { minLength: length, maxLength: length }));
+  if (at === 0) return weighted([7, 0], [1, 1]).chain((length) => listOf(others, length));
   const earlier = to(members.slice(0, at));
-  return fc
-    .oneof({ weight: 2, arbitrary: to([members[at - 1]!]) }, { weight: 1, arbitrary: earlier })
-    .chain((first) =>
-      fc
-        .oneof(
-          { weight: 8, arbitrary: fc.constant([]) },
-          { weight: 4, arbitrary: earlier.map((second) => (second.uid === first.uid ? [] : [second])) },
-          { weight: 1, arbitrary: others.map((second) => (second.uid === first.uid ? [] : [second])) },
-          { weight: 1, arbitrary: fc.constant([{ ...first, name: "misnamed" }]) },
-          { weight: 1, arbitrary: others.map((second) => [{ ...second, uid: `earlier-${second.name}` }]) },
-        )
-        .map((more) => [...more, first]),
-    );
+  return mixture([2, to([members[at - 1]!])], [1, earlier]).chain((first) =>
+    mixture(
+      [8, fc.constant([])],
+      [4, earlier.map((second) => (second.uid === first.uid ? [] : [second]))],
+      [1, others.map((second) => (second.uid === first.uid ? [] : [second]))],
+      [1, fc.constant([{ ...first, name: "misnamed" }])],
+      [1, others.map((second) => [{ ...second, uid: `earlier-${second.name}` }])],
+    ).map((more) => [...more, first]),
+  );
 }
 
 function setOwners(atMs: number, session: number, { ref }: Member, owners: readonly ManifestSpec[]): ClusterOperation {
@@ -157,13 +153,13 @@ export function family(context: FeatureContext, name: string, draw = anyMember):
   return fc
     .tuple(anyMembers, episodeStart(context, 8000), weighted([4, 0], [1, 1]))
     .chain(([members, atMs, target]) => {
-      const deletions = fc.array(deletionOf(members[target]!), { minLength: 1, maxLength: 2 });
+      const deletions = listOf(deletionOf(members[target]!), 1, 2);
       // The first dependent stops blocking the deletion, or leaves its owner.
       const retreat = fc.constantFrom([], [referenceTo(members[target]!, false)]).map(
         (owners): Action =>
           (at) => [setOwners(at, SESSION, members[target + 1]!, owners)],
       );
-      const others = fc.array(fc.oneof(graphAction(members), retreat), { maxLength: 2 });
+      const others = listOf(fc.oneof(graphAction(members), retreat), 0, 2);
       const actions = fc.tuple(deletions, others).map((lists) => lists.flat());
       return fc
         .record({
@@ -171,10 +167,7 @@ export function family(context: FeatureContext, name: string, draw = anyMember):
           held: fc.tuple(...members.map(() => weighted([2, false], [1, true]))),
           changes: actions.chain((drawn) => sequence(atMs + 1, drawn)),
           view: viewFaults(context, atMs),
-          rival: fc.oneof(
-            { weight: 3, arbitrary: fc.constant(null) },
-            { weight: 1, arbitrary: rivalOf(context, members) },
-          ),
+          rival: oneIn(4, rivalOf(context, members), null),
         })
         .map(({ owners, held, changes, view, rival }) => {
           const { workload = [], faults = [] } = rival?.(atMs) ?? {};
@@ -241,7 +234,7 @@ export const OWNER_FEATURES: FeatureTable = {
       fc
         .record({
           atMs: episodeStart(context),
-          policies: fc.array(propagation, { minLength: 1, maxLength: 2 }),
+          policies: listOf(propagation, 1, 2),
           gapMs: fc.constantFrom(10, 500),
           heldMs: fc.integer({ min: 600, max: 6000 }),
         })

@@ -8,6 +8,7 @@ import { weighted } from "../../../../../engine/generators/arbitrary.ts";
 import { outage } from "../../../../../engine/generators/episode.ts";
 import { type Arbitrary, fc } from "../../../../../engine/harness/suite/fast-check.ts";
 import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
+import { oneIn } from "../../draws.ts";
 import { anyNode, episodeStart, kubectl, objectRef } from "../../episode.ts";
 import { IMAGES } from "../../workloads.ts";
 import { type ClusterPart, controllerSettings, type FeatureContext, type FeatureTable } from "../feature.ts";
@@ -47,8 +48,7 @@ function podWith(name: string, claimName: string, spec: ManifestSpec, image: str
   return barePod({ name }, { ...spec, volumes: [{ name: "data", persistentVolumeClaim: { claimName } }] }, image);
 }
 
-const rarely = <T>(value: Arbitrary<T>): Arbitrary<T | undefined> =>
-  fc.oneof({ weight: 5, arbitrary: fc.constant(undefined) }, { weight: 1, arbitrary: value });
+const seldom = <T>(value: Arbitrary<T>) => oneIn(6, value, undefined);
 
 /** Removes the fields that were drawn as absent. */
 function defined(fields: ManifestSpec): ManifestSpec {
@@ -64,7 +64,7 @@ const POOL_VOLUMES = ["pool-1", "pool-2", "pool-3", "pool-4", "pool-5", "pool-6"
  */
 const shared = {
   storageClassName: weighted([8, "static"], [1, "dynamic"], [1, "delayed"]),
-  volumeMode: rarely(fc.constantFrom("Block", "Filesystem")),
+  volumeMode: seldom(fc.constantFrom("Block", "Filesystem")),
 };
 
 const poolVolume = (name: string, claimRef: ManifestSpec | undefined, annotations: ManifestSpec = {}) =>
@@ -85,8 +85,8 @@ const poolClaim = (name: string, storageClassName = shared.storageClassName) =>
       storageClassName,
       resources: fc.constantFrom("1Gi", "1Gi", "2Gi", "4Gi").map((storage) => ({ requests: { storage } })),
       accessModes: weighted([5, ["ReadWriteOnce"]], [1, ["ReadOnlyMany"]]),
-      selector: rarely(fc.constant({ matchLabels: { tier: "fast" } })),
-      volumeName: rarely(fc.constantFrom(...POOL_VOLUMES)),
+      selector: seldom(fc.constant({ matchLabels: { tier: "fast" } })),
+      volumeName: seldom(fc.constantFrom(...POOL_VOLUMES)),
     })
     .map((spec) => claimOf(name, defined(spec)));
 
@@ -112,7 +112,7 @@ function arrival(context: FeatureContext, object: ManifestSpec, isLate: boolean)
  */
 function volumeLife(context: FeatureContext, name: string, isLate: boolean): Arbitrary<ClusterPart> {
   const namespace = weighted([2, "default"], [1, "kube-public"]);
-  const reserved = rarely(fc.record({ namespace, name: fc.constantFrom(...POOL_CLAIMS) }).map((ref) => ({ ...ref })));
+  const reserved = seldom(fc.record({ namespace, name: fc.constantFrom(...POOL_CLAIMS) }));
   const change = fc.oneof(
     fc.constant(remove(volumeRef(name))),
     reclaimPolicy.map(
@@ -122,7 +122,7 @@ function volumeLife(context: FeatureContext, name: string, isLate: boolean): Arb
   );
   return joined([
     reserved.chain((claimRef) => poolVolume(name, claimRef)).chain((volume) => arrival(context, volume, isLate)),
-    fc.tuple(rarely(change), episodeStart(context)).map(([act, atMs]) => ({ workload: act?.(atMs) ?? [] })),
+    fc.tuple(seldom(change), episodeStart(context)).map(([act, atMs]) => ({ workload: act?.(atMs) ?? [] })),
   ]);
 }
 
@@ -289,7 +289,7 @@ export const STORAGE_FEATURES: FeatureTable = {
           accessModes: [mode],
           resources: { requests: { storage: "1Gi" } },
         });
-        const changes = rarely(timeline(context, fc.constantFrom(remove(claimRef("disk")), create(claim)), 3));
+        const changes = seldom(timeline(context, fc.constantFrom(remove(claimRef("disk")), create(claim)), 3));
         return joined([
           fc.constant({ objects: [classOf("shared-disk", { provisioner: DRIVER, reclaimPolicy: policy }), claim] }),
           diskHandover(context, "disk", ["disk-user-1", "disk-user-2"]),

@@ -2,6 +2,7 @@ import { NOT_READY_TAINT, UNREACHABLE_TAINT } from "../../../../../../models/mac
 import { type Arbitrary, fc } from "../../../../../engine/harness/suite/fast-check.ts";
 import type { ClusterOperation } from "../../../../cluster/scenario/operations.ts";
 import { WORKLOAD_KINDS } from "../../../../cluster/scenario/workload-plan.ts";
+import { listOf, mixture } from "../../draws.ts";
 import { anyNode, episodeStart, kubectl, objectRef } from "../../episode.ts";
 import type { FeatureContext, FeatureTable } from "../feature.ts";
 import { type Action, barePod, deletePod, timeline } from "./actions.ts";
@@ -15,10 +16,10 @@ const value = fc.constantFrom("a", "a", "b");
  * the toleration has no time limit.
  */
 export function tolerationOf(key: string, seconds: Arbitrary<number | null>) {
-  const match = fc.oneof(
-    { weight: 4, arbitrary: fc.constant({ key, operator: "Exists" }) },
-    { weight: 2, arbitrary: value.map((one) => ({ key, operator: "Equal", value: one })) },
-    { weight: 1, arbitrary: fc.constant({ operator: "Exists" }) },
+  const match = mixture(
+    [4, fc.constant({ key, operator: "Exists" })],
+    [2, value.map((one) => ({ key, operator: "Equal", value: one }))],
+    [1, fc.constant({ operator: "Exists" })],
   );
   return fc.tuple(match, seconds).map(([fields, tolerationSeconds]) => ({
     ...fields,
@@ -77,49 +78,45 @@ export const TAINT_FEATURES: FeatureTable = {
         .shuffledSubarray([...KEYS, ...KEYS, NOT_READY_TAINT, UNREACHABLE_TAINT], { minLength: 3 })
         .chain((keys) => fc.tuple(otherEffect, ...keys.map((key) => tolerationOf(key, seconds))));
       const start = episodeStart(context, context.chaosMs);
-      return fc
-        .tuple(anyNode(context), fc.array(tolerations, { minLength: 2, maxLength: 3 }), start)
-        .chain(([nodeName, lists, atMs]) => {
-          const names = lists.map((_, i) => `guest-${i + 1}`);
-          const pods = names.map((name, i) => barePod({ name }, { nodeName, tolerations: lists[i] }));
-          const podAction = fc.tuple(fc.nat(pods.length - 1), fc.option(fc.nat(8), { freq: 2 })).map(
-            ([i, later]): Action =>
-              (at) => {
-                const ref = objectRef("pods", "default", names[i]!);
-                const changed = lists[i]!.map((one) =>
-                  one.effect === "NoExecute" ? { ...one, tolerationSeconds: later } : one,
-                );
-                return later === null
-                  ? [
-                      { ...deletePod(at, SESSION, names[i]!), gracePeriodSeconds: 0 } as ClusterOperation,
-                      kubectl.apply(at, SESSION, [pods[i]!]),
-                    ]
-                  : [
-                      {
-                        kind: "patch",
-                        atMs: at,
-                        session: SESSION,
-                        ...ref,
-                        type: "merge",
-                        patch: { spec: { tolerations: withDefaults(changed) } },
-                      },
-                    ];
-              },
-          );
-          const onNode = taintAction(context, fc.constant(nodeName));
-          const newcomer = fc.tuple(onNode, tolerations).map(
-            ([taints, list]): Action =>
-              (at) => [
-                ...taints(at),
-                kubectl.apply(at + 100, SESSION, [
-                  barePod({ name: `guest-at-${at}` }, { nodeName, tolerations: list }),
-                ]),
-              ],
-          );
-          return timeline(context, fc.oneof(onNode, newcomer, podAction), 5).map((changes) => ({
-            workload: [kubectl.apply(Math.min(atMs, changes[0]!.atMs), SESSION, pods), ...changes],
-          }));
-        });
+      return fc.tuple(anyNode(context), listOf(tolerations, 2, 3), start).chain(([nodeName, lists, atMs]) => {
+        const names = lists.map((_, i) => `guest-${i + 1}`);
+        const pods = names.map((name, i) => barePod({ name }, { nodeName, tolerations: lists[i] }));
+        const podAction = fc.tuple(fc.nat(pods.length - 1), fc.option(fc.nat(8), { freq: 2 })).map(
+          ([i, later]): Action =>
+            (at) => {
+              const ref = objectRef("pods", "default", names[i]!);
+              const changed = lists[i]!.map((one) =>
+                one.effect === "NoExecute" ? { ...one, tolerationSeconds: later } : one,
+              );
+              return later === null
+                ? [
+                    { ...deletePod(at, SESSION, names[i]!), gracePeriodSeconds: 0 } as ClusterOperation,
+                    kubectl.apply(at, SESSION, [pods[i]!]),
+                  ]
+                : [
+                    {
+                      kind: "patch",
+                      atMs: at,
+                      session: SESSION,
+                      ...ref,
+                      type: "merge",
+                      patch: { spec: { tolerations: withDefaults(changed) } },
+                    },
+                  ];
+            },
+        );
+        const onNode = taintAction(context, fc.constant(nodeName));
+        const newcomer = fc.tuple(onNode, tolerations).map(
+          ([taints, list]): Action =>
+            (at) => [
+              ...taints(at),
+              kubectl.apply(at + 100, SESSION, [barePod({ name: `guest-at-${at}` }, { nodeName, tolerations: list })]),
+            ],
+        );
+        return timeline(context, fc.oneof(onNode, newcomer, podAction), 5).map((changes) => ({
+          workload: [kubectl.apply(Math.min(atMs, changes[0]!.atMs), SESSION, pods), ...changes],
+        }));
+      });
     },
   },
 };

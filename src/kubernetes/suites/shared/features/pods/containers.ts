@@ -2,7 +2,8 @@ import { milliValue } from "../../../../../../models/machinery/quantity.ts";
 import { type Arbitrary, fc } from "../../../../../engine/harness/suite/fast-check.ts";
 import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
 import { WORKLOAD_KINDS, type WorkloadPlan } from "../../../../cluster/scenario/workload-plan.ts";
-import { commandHook, hooks, probeFailures, probes, RARE_IMAGES, readinessProbe, someOf } from "../../pods/parts.ts";
+import { listOf, someOf } from "../../draws.ts";
+import { commandHook, hooks, probeFailures, probes, RARE_IMAGES, readinessProbe } from "../../pods/parts.ts";
 import { IMAGES } from "../../workloads.ts";
 import { type FeatureTable, SERVING_KINDS } from "../feature.ts";
 
@@ -20,9 +21,7 @@ function isJob({ kind }: WorkloadPlan): boolean {
 
 /** Generates one or two containers, named `<prefix>-1` and `<prefix>-2`. */
 function oneOrTwo(prefix: string, container: Arbitrary<ManifestSpec>): Arbitrary<readonly ManifestSpec[]> {
-  return fc
-    .array(container, { minLength: 1, maxLength: 2 })
-    .map((list) => list.map((one, i) => ({ name: `${prefix}-${i + 1}`, ...one })));
+  return listOf(container, 1, 2).map((list) => list.map((one, i) => ({ name: `${prefix}-${i + 1}`, ...one })));
 }
 
 /**

@@ -4,10 +4,11 @@ import { weighted } from "../../../../../engine/generators/arbitrary.ts";
 import { type Arbitrary, fc } from "../../../../../engine/harness/suite/fast-check.ts";
 import type { ClusterOperation } from "../../../../cluster/scenario/operations.ts";
 import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
+import { listOf, someOf } from "../../draws.ts";
 import { anyNode, anyWorkload, episodeStart, kubectl, session, workloadRef } from "../../episode.ts";
 import { nodeRestarts } from "../../episodes/node-restarts.ts";
 import { barePods, boundPod, overcommittedNode, PRIORITY, shapeOf } from "../../episodes/pods.ts";
-import { killingProbe, NO_SHELL_IMAGE, RARE_IMAGES, readinessProbe, someOf } from "../../pods/parts.ts";
+import { killingProbe, NO_SHELL_IMAGE, RARE_IMAGES, readinessProbe } from "../../pods/parts.ts";
 import { IMAGES } from "../../workloads.ts";
 import type { ClusterPart, FeatureContext, FeatureTable } from "../feature.ts";
 
@@ -131,7 +132,7 @@ function memoryPressure(context: FeatureContext): Arbitrary<ClusterPart> {
     .record({
       atMs: episodeStart(context, 10_000),
       nodes: fc.subarray([...cast.nodes], { minLength: 1, maxLength: Math.min(2, cast.nodes.length) }),
-      residents: fc.array(resident, { minLength: 2, maxLength: 3, size: "max" }),
+      residents: listOf(resident, 2, 3),
       latecomer,
       arrivesAfterMs: fc.integer({ min: 1000, max: 6000 }),
       seconds: fc.integer({ min: 2, max: 10 }),

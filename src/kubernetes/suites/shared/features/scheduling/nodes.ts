@@ -4,6 +4,7 @@ import { weighted } from "../../../../../engine/generators/arbitrary.ts";
 import { type Arbitrary, fc } from "../../../../../engine/harness/suite/fast-check.ts";
 import type { ClusterOperation } from "../../../../cluster/scenario/operations.ts";
 import type { WorkloadPatch } from "../../../../cluster/scenario/workload-plan.ts";
+import { listOf, mixture } from "../../draws.ts";
 import { anyNode, type ClusterEpisodeContext, episodeStart, objectRef, session } from "../../episode.ts";
 import type { ClusterPart, FeatureContext } from "../feature.ts";
 import { type PlacementSubject, type PlacementTable, PREFERRED, REQUIRED } from "./placement.ts";
@@ -59,9 +60,9 @@ const nodePlan: Arbitrary<NodePlan> = fc
 
 /** Different nodes, most of them small enough to fill up. The first one never has a taint. */
 export function nodePlans(count: number): Arbitrary<readonly NodePlan[]> {
-  return fc
-    .array(nodePlan, { minLength: count, maxLength: count })
-    .map(([first, ...rest]) => (first === undefined ? [] : [{ ...first, taints: [] }, ...rest]));
+  return listOf(nodePlan, count).map(([first, ...rest]) =>
+    first === undefined ? [] : [{ ...first, taints: [] }, ...rest],
+  );
 }
 
 /**
@@ -120,16 +121,16 @@ function nodeTerm({ nodes }: PlacementSubject): Arbitrary<object> {
   });
   const matchExpressions = oneOrTwo(expression);
   const matchFields = oneOrTwo(field);
-  return fc.oneof(
-    { weight: 4, arbitrary: fc.record({ matchExpressions }) },
-    { weight: 2, arbitrary: fc.record({ matchFields }) },
-    { weight: 1, arbitrary: fc.record({ matchExpressions, matchFields }) },
+  return mixture(
+    [4, fc.record({ matchExpressions })],
+    [2, fc.record({ matchFields })],
+    [1, fc.record({ matchExpressions, matchFields })],
   );
 }
 
 /** A list of one value, or less often of two. */
 export function oneOrTwo<T>(value: Arbitrary<T>): Arbitrary<readonly T[]> {
-  return fc.oneof({ weight: 2, arbitrary: fc.tuple(value) }, { weight: 1, arbitrary: fc.tuple(value, value) });
+  return mixture([2, fc.tuple(value)], [1, fc.tuple(value, value)]);
 }
 
 export const termWeight = fc.constantFrom(1, 10, 50, 100);

@@ -7,6 +7,7 @@ import { weighted } from "../../../../../engine/generators/arbitrary.ts";
 import { type Arbitrary, fc } from "../../../../../engine/harness/suite/fast-check.ts";
 import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
 import type { WorkloadPatch } from "../../../../cluster/scenario/workload-plan.ts";
+import { listOf } from "../../draws.ts";
 import { IMAGES } from "../../workloads.ts";
 import { equippedNodes, GPU, oneOrTwo } from "./nodes.ts";
 import type { PlacementTable } from "./placement.ts";
@@ -99,7 +100,7 @@ export const RESOURCE_PLACEMENTS: PlacementTable = {
     blocks: true,
     groups: ["podResources"],
     draw: () =>
-      fc.array(initContainer, { minLength: 1, maxLength: 3 }).map((list) => ({
+      listOf(initContainer, 1, 3).map((list) => ({
         pod: {
           initContainers: list.map(({ isSidecar, requests }, i) =>
             sidecarOrInit(`sized-${i + 1}`, isSidecar, { resources: { requests: { ...requests } } }),

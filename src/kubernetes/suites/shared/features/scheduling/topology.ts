@@ -3,6 +3,7 @@ import { HOSTNAME_LABEL, POD_TEMPLATE_HASH_LABEL, ZONE_LABEL } from "../../../..
 import { weighted } from "../../../../../engine/generators/arbitrary.ts";
 import { type Arbitrary, fc } from "../../../../../engine/harness/suite/fast-check.ts";
 import type { WorkloadPatch } from "../../../../cluster/scenario/workload-plan.ts";
+import { mixture, rarely, together } from "../../draws.ts";
 import { equippedNodes, oneOrTwo, RACK, termWeight } from "./nodes.ts";
 import { type PlacementSubject, type PlacementTable, PREFERRED, REQUIRED } from "./placement.ts";
 
@@ -47,25 +48,16 @@ function labelSelector({ app, apps }: PlacementSubject): Arbitrary<object> {
   const expression = (operator: string, values?: readonly string[]) => ({
     matchExpressions: [{ key: "app", operator, ...(values !== undefined && { values }) }],
   });
-  return fc.oneof(
-    { weight: 6, arbitrary: fc.constant(appSelector(app)) },
-    { weight: 4, arbitrary: anyApp.map(appSelector) },
-    { weight: 2, arbitrary: anyApp.map((other) => expression("In", [...new Set([app, other])])) },
-    { weight: 1, arbitrary: anyApp.map((other) => expression("NotIn", [other])) },
-    { weight: 1, arbitrary: fc.constantFrom<object[]>(expression("Exists"), expression("DoesNotExist"), {}) },
+  return mixture(
+    [6, fc.constant(appSelector(app))],
+    [4, anyApp.map(appSelector)],
+    [2, anyApp.map((other) => expression("In", [...new Set([app, other])]))],
+    [1, anyApp.map((other) => expression("NotIn", [other]))],
+    [1, fc.constantFrom<object[]>(expression("Exists"), expression("DoesNotExist"), {})],
   );
 }
 
 const labelKeys = fc.constantFrom([TIER], [POD_TEMPLATE_HASH_LABEL]);
-
-/** Generates `fields` in one case out of `cases`, and an empty object otherwise. */
-function oneIn(cases: number, fields: Arbitrary<object>): Arbitrary<object> {
-  return fc.oneof({ weight: cases - 1, arbitrary: fc.constant({}) }, { weight: 1, arbitrary: fields });
-}
-
-function merged(...parts: readonly Arbitrary<object>[]): Arbitrary<object> {
-  return fc.tuple(...parts).map((drawn) => Object.assign({}, ...drawn));
-}
 
 const namespaces = fc.constantFrom<object[]>(
   { namespaces: [OTHER_NAMESPACE] },
@@ -76,10 +68,10 @@ const namespaces = fc.constantFrom<object[]>(
 );
 
 export function affinityTerm(subject: PlacementSubject): Arbitrary<object> {
-  return merged(
+  return together(
     fc.record({ topologyKey, labelSelector: labelSelector(subject) }),
-    oneIn(4, namespaces),
-    oneIn(5, fc.oneof(fc.record({ matchLabelKeys: labelKeys }), fc.record({ mismatchLabelKeys: labelKeys }))),
+    rarely(4, namespaces),
+    rarely(5, fc.oneof(fc.record({ matchLabelKeys: labelKeys }), fc.record({ mismatchLabelKeys: labelKeys }))),
   );
 }
 
@@ -90,14 +82,14 @@ export function affinityTerm(subject: PlacementSubject): Arbitrary<object> {
 function spreadConstraints(subject: PlacementSubject, whenUnsatisfiable: string): Arbitrary<WorkloadPatch> {
   const policy = fc.constantFrom("Honor", "Ignore");
   const constraint = (key: string) =>
-    merged(
+    together(
       fc.constant({ topologyKey: key, whenUnsatisfiable }),
       fc.record({ maxSkew: weighted([3, 1], [1, 2]), labelSelector: labelSelector(subject) }),
-      oneIn(3, fc.record({ nodeAffinityPolicy: policy })),
-      oneIn(3, fc.record({ nodeTaintsPolicy: policy })),
-      oneIn(5, fc.record({ matchLabelKeys: labelKeys })),
+      rarely(3, fc.record({ nodeAffinityPolicy: policy })),
+      rarely(3, fc.record({ nodeTaintsPolicy: policy })),
+      rarely(5, fc.record({ matchLabelKeys: labelKeys })),
       whenUnsatisfiable === "DoNotSchedule"
-        ? oneIn(4, fc.record({ minDomains: fc.integer({ min: 1, max: 4 }) }))
+        ? rarely(4, fc.record({ minDomains: fc.integer({ min: 1, max: 4 }) }))
         : fc.constant({}),
     );
   return oneOrTwo(topologyKey)

@@ -4,6 +4,7 @@ import { weighted } from "../../../../../engine/generators/arbitrary.ts";
 import { type Arbitrary, fc } from "../../../../../engine/harness/suite/fast-check.ts";
 import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
 import { WORKLOAD_KINDS, type WorkloadPatch } from "../../../../cluster/scenario/workload-plan.ts";
+import { listOf } from "../../draws.ts";
 import { anyNode, episodeStart, kubectl } from "../../episode.ts";
 import { overlay } from "../../overlay.ts";
 import type { FeatureTable } from "../feature.ts";
@@ -73,7 +74,7 @@ export function variedVolumes(prefix: string, storageClass: string, zones: numbe
       [1, { spec: { volumeMode: "Block" } }],
     ),
   });
-  return fc.array(volume, { maxLength: countMax, size: "max" }).map((list) =>
+  return listOf(volume, 0, countMax).map((list) =>
     list.map(({ zone, storage, isLabelled, more }, i): ManifestSpec => {
       const labelled = { metadata: { labels: { [ZONE_LABEL]: zone } }, spec: { nodeAffinity: null } };
       const local = { spec: { hostPath: null, local: { path: `/disks/${i + 1}` } } };
@@ -144,7 +145,7 @@ export const CLAIM_FEATURES: FeatureTable = {
       weighted<string>([3, ZONAL_CLASS], [1, IMMEDIATE_CLASS], [2, PROVISIONED_CLASS], [1, CONFINED_CLASS]).chain(
         (storageClass) => {
           const isStatic = storageClass === ZONAL_CLASS || storageClass === IMMEDIATE_CLASS;
-          const demands = fc.array(isStatic ? claimDemand : fc.constant({}), { minLength: 1, maxLength: 2 });
+          const demands = listOf(isStatic ? claimDemand : fc.constant({}), 1, 2);
           const volumes = variedVolumes(`placed-${name}`, storageClass, system.zones, isStatic ? 8 : 0);
           return fc.tuple(demands, volumes).map(([drawn, objects]) => ({
             ...claimTemplates(drawn.map((demand) => ({ ...claimSpec(storageClass), ...demand }))),
