@@ -6,16 +6,19 @@ import { weighted } from "../../../engine/generators/arbitrary.ts";
 import { type Arbitrary, fc } from "../../../engine/harness/suite/fast-check.ts";
 import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
 import { mixture } from "../shared/draws.ts";
+import type { ObjectRef } from "../shared/episode.ts";
 import { PATCHES } from "../shared/features/admission/writers.ts";
-import { type Command, manifest } from "../shared/features/api/rounds.ts";
-import { configMapWrites, lookup, reads, selection, type Target } from "../shared/features/api/verbs.ts";
+import { configMapWrites, lookup, reads, selection } from "../shared/features/api/verbs.ts";
+import type { Command } from "../shared/features/feature.ts";
 import { overlay } from "../shared/overlay.ts";
+import { manifest } from "../shared/workloads.ts";
 import { type Kind, merged, metadata, optional } from "./apiserver-objects.ts";
 import { oneOf, withProbability } from "./component.ts";
+import { propagation } from "../shared/operations.ts";
 
 /** The object that a request is about. It may be missing, or have been replaced. */
 export interface Subject {
-  readonly target: Target;
+  readonly target: ObjectRef;
   /** The object as its client last saw it. */
   readonly seen: ManifestSpec;
   /** The UID with which the object starts the run. */
@@ -74,7 +77,7 @@ const deletion = fc.tuple(deleteOptionsAs("options"), optional(0.3, "dryRun", tr
     (subject) => [raw("delete", subject.target, options(subject), dryRun)],
 );
 
-function collectionOf({ resource, namespace }: Target): object {
+function collectionOf({ resource, namespace }: ObjectRef): object {
   return { resource, namespace };
 }
 
@@ -86,7 +89,7 @@ function collectionDeletion(resource: string): Arbitrary<Requests> {
     ]);
 }
 
-function bare({ apiVersion, kind }: Pick<Kind, "apiVersion" | "kind">, { namespace, name }: Target): ManifestSpec {
+function bare({ apiVersion, kind }: Pick<Kind, "apiVersion" | "kind">, { namespace, name }: ObjectRef): ManifestSpec {
   return manifest(apiVersion, kind, namespace, name);
 }
 

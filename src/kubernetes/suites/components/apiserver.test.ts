@@ -5,8 +5,8 @@ import type { ApiRequest } from "../../../../models/machinery/api.ts";
 import { runScenario } from "../../../engine/harness/run/run.ts";
 import { type ClusterScenario, scenarioWith } from "../../cluster/scenario/scenario.ts";
 import { controlPlaneSuite } from "../control-plane/suite.ts";
-import { manifest } from "../shared/features/api/rounds.ts";
 import { overlay } from "../shared/overlay.ts";
+import { manifest } from "../shared/workloads.ts";
 import { APISERVER } from "./apiserver.ts";
 
 const containers = [{ name: "main", image: "app:v1" }];

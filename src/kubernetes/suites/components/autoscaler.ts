@@ -7,8 +7,9 @@ import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
 import { listOf, mixture } from "../shared/draws.ts";
 import { objectRef } from "../shared/episode.ts";
 import { autoscalerSpec, slowRules } from "../shared/features/apps/autoscalers.ts";
+import { applying, deleting, patching } from "../shared/features/lifecycle/actions.ts";
 import { overlay } from "../shared/overlay.ts";
-import { anyOf, applying, type Change, deleting, inOrder, patching } from "./changes.ts";
+import { anyOf, type Change, inOrder } from "./changes.ts";
 import { ago, type Component, type Inputs, ofKind, oneOf, withProbability } from "./component.ts";
 import { podChange, replicaSet, somePods } from "./pods.ts";
 

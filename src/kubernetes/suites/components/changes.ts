@@ -3,8 +3,7 @@ import { type Arbitrary, fc } from "../../../engine/harness/suite/fast-check.ts"
 import type { ClusterOperation } from "../../cluster/scenario/operations.ts";
 import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
 import { listOf, oneIn } from "../shared/draws.ts";
-import { kubectl } from "../shared/episode.ts";
-import type { Action, ObjectRef } from "../shared/features/lifecycle/actions.ts";
+import type { Action } from "../shared/features/lifecycle/actions.ts";
 import type { Inputs } from "./component.ts";
 
 /** The time of the latest change that the least length of a run allows for. */
@@ -20,22 +19,6 @@ export function inOrder(actions: readonly (readonly [atMs: number, Action])[]): 
 /** Generates the operations of up to `countMax` actions. */
 export function changes(action: Arbitrary<Action>, countMax: number): Arbitrary<readonly ClusterOperation[]> {
   return listOf(fc.tuple(changeTime, action), 0, countMax).map(inOrder);
-}
-
-export function patching(object: ObjectRef, patch: object): Action {
-  return (atMs) => [kubectl.patch(atMs, 0, object, patch as ManifestSpec)];
-}
-
-export function reporting(object: ObjectRef, status: object): Action {
-  return (atMs) => [{ ...kubectl.patch(atMs, 0, object, { status }), subresource: "status" } as ClusterOperation];
-}
-
-export function deleting(object: ObjectRef, options: object = {}): Action {
-  return (atMs) => [{ ...kubectl.delete(atMs, 0, object), ...options }];
-}
-
-export function applying(manifest: ManifestSpec): Action {
-  return (atMs) => [kubectl.apply(atMs, 0, [manifest])];
 }
 
 /** A change that depends on the objects with which a run starts. It is null if none of them can change in that way. */

@@ -12,7 +12,7 @@ import { CONTROLLER_COMPONENTS } from "../control-plane/controllers.ts";
 import { controlPlaneSuite } from "../control-plane/suite.ts";
 import { networkSuite } from "../network/suite.ts";
 import { schedulerSuite } from "../scheduler/suite.ts";
-import { deleting } from "./changes.ts";
+import { deleting } from "../shared/features/lifecycle/actions.ts";
 import { controlledBy } from "./component.ts";
 import { SLICE, zonedNode } from "./endpoints.ts";
 import { replicaSet } from "./pods.ts";

@@ -5,11 +5,12 @@ import { merged } from "../../../engine/generators/arbitrary.ts";
 import { fc } from "../../../engine/harness/suite/fast-check.ts";
 import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
 import { listOf, mixture } from "../shared/draws.ts";
-import { objectRef } from "../shared/episode.ts";
-import { namespaced, quotaScope, someAmounts } from "../shared/features/admission/policies.ts";
-import { barePod } from "../shared/features/lifecycle/actions.ts";
+import { objectRef, podRef } from "../shared/episode.ts";
+import { quotaScope, someAmounts } from "../shared/features/admission/policies.ts";
+import { applying, barePod, deleting, patching } from "../shared/features/lifecycle/actions.ts";
 import { overlay } from "../shared/overlay.ts";
-import { anyOf, applying, type Change, changing, deleting, patching } from "./changes.ts";
+import { manifest } from "../shared/workloads.ts";
+import { anyOf, type Change, changing } from "./changes.ts";
 import { ago, type Component, controlledBy, ofKind, oneOf, withProbability } from "./component.ts";
 import { withConnectionFaults } from "./connection-faults.ts";
 import { withUntimedConditions } from "./malformed.ts";
@@ -70,7 +71,7 @@ export const REPLICASET: Component = withConnectionFaults(["pods", "pods", "repl
             [
               podChange,
               fc.oneof(workloadChange("replicasets"), anyOf(applying(ORPHAN))),
-              anyOf(patching(objectRef("pods", "default", "web-1"), FURTHER_LABEL)),
+              anyOf(patching(podRef("web-1"), FURTHER_LABEL)),
             ],
             fc.constantFrom({}, {}, { burstReplicas: 2 }),
           ),
@@ -212,10 +213,10 @@ const resizeEnd: Change = (objects) => {
 const quotaObjects = fc
   .tuple(hard, scoped, chargedPods, listOf(counted, 0, 3), earlierStatus)
   .map(([limits, scope, pods, others, statusFor]): readonly ManifestSpec[] => [
-    namespaced("ResourceQuota", "default", "all", { spec: { hard: limits }, ...statusFor(limits) }),
-    namespaced("ResourceQuota", "default", "scoped", { spec: scope, ...statusFor(scope.hard) }),
+    manifest("v1", "ResourceQuota", "default", "all", { spec: { hard: limits }, ...statusFor(limits) }),
+    manifest("v1", "ResourceQuota", "default", "scoped", { spec: scope, ...statusFor(scope.hard) }),
     ...pods,
-    ...others.map(([kind, spec], i) => namespaced(kind, "default", `other-${i + 1}`, { spec })),
+    ...others.map(([kind, spec], i) => manifest("v1", kind, "default", `other-${i + 1}`, { spec })),
   ]);
 
 /** Quotas with a missing or outdated status, in a namespace with pods, services and claims. */

@@ -10,9 +10,10 @@ import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
 import { asKubeObject } from "../../cluster/system/requests.ts";
 import { asStored } from "../../cluster/system/stub-api.ts";
 import { type Drawn, listOf, mixture } from "../shared/draws.ts";
-import { objectRef } from "../shared/episode.ts";
+import { objectRef, podRef } from "../shared/episode.ts";
+import { deleting, patching, reporting } from "../shared/features/lifecycle/actions.ts";
 import { overlay } from "../shared/overlay.ts";
-import { anyOf, type Change, changing, deleting, patching, reporting } from "./changes.ts";
+import { anyOf, type Change, changing } from "./changes.ts";
 import { ago, type Component, controlledBy, ofKind, oneOf, withProbability } from "./component.ts";
 import { withConnectionFaults } from "./connection-faults.ts";
 import { withMalformedCounts } from "./malformed.ts";
@@ -294,7 +295,7 @@ const becomingAvailable: Change = (objects) => {
 const losingPods: Change = (objects) => (atMs) =>
   (objects.filter(({ kind }) => kind === "Pod") as unknown as readonly Pod[])
     .toSorted((one, other) => Number(isPodTerminal(other)) - Number(isPodTerminal(one)))
-    .flatMap(({ metadata }) => deleting(objectRef("pods", "default", metadata.name), { gracePeriodSeconds: 0 })(atMs));
+    .flatMap(({ metadata }) => deleting(podRef(metadata.name), { gracePeriodSeconds: 0 })(atMs));
 
 const deploymentChange = fc.oneof(
   fc.constantFrom(rollingOut(1), rollingOut(9), becomingAvailable),

@@ -6,11 +6,11 @@ import { type Arbitrary, fc } from "../../../engine/harness/suite/fast-check.ts"
 import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
 import { stubUid } from "../../cluster/system/stub-api.ts";
 import { listOf } from "../shared/draws.ts";
-import { objectRef } from "../shared/episode.ts";
-import type { Action } from "../shared/features/lifecycle/actions.ts";
+import { objectRef, podRef } from "../shared/episode.ts";
+import { type Action, applying, deleting, patching, reporting } from "../shared/features/lifecycle/actions.ts";
 import { metadataChange, subset, subsets } from "../shared/features/services-endpoints.ts";
 import { overlay } from "../shared/overlay.ts";
-import { applying, changes, deleting, patching, reporting } from "./changes.ts";
+import { changes } from "./changes.ts";
 import { ago, type Component, controlledBy, ofKind, oneOf, withProbability } from "./component.ts";
 import { BEING_DELETED, LABELS, somePods } from "./pods.ts";
 
@@ -162,7 +162,7 @@ function sliceOf(index: number, metadata: object, content: object): ManifestSpec
 
 const earlierPorts = weighted<readonly object[]>([3, [WEB]], [3, [{ ...WEB, port: 8080 }]], [1, [DNS, WEB]], [1, []]);
 
-const anyPod = fc.constantFrom(...[1, 1, 2, 3].map((number) => objectRef("pods", "default", `web-${number}`)));
+const anyPod = fc.constantFrom(...[1, 1, 2, 3].map((number) => podRef(`web-${number}`)));
 
 const podChange: Arbitrary<Action> = fc
   .tuple(

@@ -4,16 +4,24 @@ import { weighted } from "../../../engine/generators/arbitrary.ts";
 import { type Arbitrary, fc } from "../../../engine/harness/suite/fast-check.ts";
 import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
 import { listOf, mixture } from "../shared/draws.ts";
-import { objectRef } from "../shared/episode.ts";
-import { type Action, barePod, HOLD } from "../shared/features/lifecycle/actions.ts";
+import { nodeRef, objectRef, podRef } from "../shared/episode.ts";
+import {
+  type Action,
+  applying,
+  barePod,
+  deleting,
+  HOLD,
+  patching,
+  reporting,
+} from "../shared/features/lifecycle/actions.ts";
 import { KEYS, otherEffect, tolerationOf } from "../shared/features/lifecycle/taints.ts";
-import { applying, changes, deleting, patching, reporting } from "./changes.ts";
+import { changes } from "./changes.ts";
 import { ago, type Component, ofKind, oneOf, withProbability } from "./component.ts";
 import { somePods } from "./pods.ts";
 
-const FIRST_POD = objectRef("pods", "default", "web-1");
+const FIRST_POD = podRef("web-1");
 
-export const anyNode = fc.constantFrom(...[1, 1, 2].map((number) => objectRef("nodes", "", `node-${number}`)));
+export const anyNode = fc.constantFrom(...[1, 1, 2].map((number) => nodeRef(`node-${number}`)));
 
 export function nodeOf(index: number, { labels, spec = {}, status = {} }: Record<string, object>): ManifestSpec {
   return {

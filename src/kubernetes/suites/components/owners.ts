@@ -4,11 +4,12 @@ import { type Arbitrary, fc } from "../../../engine/harness/suite/fast-check.ts"
 import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
 import { asKubeObject } from "../../cluster/system/requests.ts";
 import { stubUid } from "../../cluster/system/stub-api.ts";
-import { listOf, mixture, oneIn } from "../shared/draws.ts";
-import { type Action, HOLD, propagation } from "../shared/features/lifecycle/actions.ts";
+import { type Drawn, listOf, mixture, oneIn } from "../shared/draws.ts";
+import { type Action, applying, deleting, HOLD, patching } from "../shared/features/lifecycle/actions.ts";
 import { anyMember, type Member, referenceTo } from "../shared/features/lifecycle/owners.ts";
+import { propagation } from "../shared/operations.ts";
 import { overlay } from "../shared/overlay.ts";
-import { applying, changeTime, deleting, inOrder, patching } from "./changes.ts";
+import { changeTime, inOrder } from "./changes.ts";
 import { ago, type Component, few } from "./component.ts";
 import { allowingConnectionFaults, missingEvents } from "./connection-faults.ts";
 
@@ -81,7 +82,7 @@ interface Transient {
   /** The objects that get it as an owner, by index. */
   readonly dependents: readonly (readonly [at: number, blocks: boolean, otherOwners: readonly Edge[]])[];
   readonly deletedAtMs: number;
-  readonly policy: string;
+  readonly policy: Drawn<typeof propagation>;
 }
 
 /**

@@ -6,10 +6,11 @@ import { mostly, weighted } from "../../../engine/generators/arbitrary.ts";
 import { type Arbitrary, fc } from "../../../engine/harness/suite/fast-check.ts";
 import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
 import { type Drawn, listOf } from "../shared/draws.ts";
-import { objectRef } from "../shared/episode.ts";
-import { type Action, HOLD, type ObjectRef } from "../shared/features/lifecycle/actions.ts";
+import { type ObjectRef, objectRef } from "../shared/episode.ts";
+import { SIDECAR } from "../shared/features/apps/autoscalers.ts";
+import { type Action, deleting, HOLD, patching, reporting } from "../shared/features/lifecycle/actions.ts";
 import { overlay } from "../shared/overlay.ts";
-import { anyOf, type Change, deleting, patching, reporting } from "./changes.ts";
+import { anyOf, type Change } from "./changes.ts";
 import { ago, controlledBy, oneOf, withProbability } from "./component.ts";
 
 export const LABELS = { app: "web" };
@@ -18,14 +19,7 @@ export const LABELS = { app: "web" };
 export const TEMPLATE = {
   metadata: { labels: LABELS },
   spec: {
-    initContainers: [
-      {
-        name: "proxy",
-        image: "app:v1",
-        restartPolicy: "Always",
-        resources: { requests: { cpu: "50m", memory: "32Mi" } },
-      },
-    ],
+    initContainers: [SIDECAR],
     containers: [{ name: "main", image: "app:v1", resources: { requests: { cpu: "100m", memory: "64Mi" } } }],
   },
 };

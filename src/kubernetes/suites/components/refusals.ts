@@ -4,8 +4,9 @@ import { type Arbitrary, fc } from "../../../engine/harness/suite/fast-check.ts"
 import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
 import { mixture } from "../shared/draws.ts";
 import { objectRef } from "../shared/episode.ts";
-import { namespaced } from "../shared/features/admission/policies.ts";
-import { deleting, inOrder } from "./changes.ts";
+import { deleting } from "../shared/features/lifecycle/actions.ts";
+import { manifest } from "../shared/workloads.ts";
+import { inOrder } from "./changes.ts";
 import { ago, type Inputs } from "./component.ts";
 
 const QUOTA = objectRef("resourcequotas", "default", "full");
@@ -22,7 +23,7 @@ export const TERMINATING_NAMESPACE = {
 function quotaOf(resource: string, room: number): ManifestSpec {
   const hard = { [`count/${resource}`]: String(room) };
   const status = { hard, used: { [`count/${resource}`]: "0" } };
-  return namespaced("ResourceQuota", "default", QUOTA.name, { spec: { hard }, status });
+  return manifest("v1", "ResourceQuota", "default", QUOTA.name, { spec: { hard }, status });
 }
 
 /**

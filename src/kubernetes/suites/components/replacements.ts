@@ -5,8 +5,9 @@ import { type Arbitrary, fc } from "../../../engine/harness/suite/fast-check.ts"
 import type { Fault } from "../../../engine/simulator/faults.ts";
 import { asKubeObject } from "../../cluster/system/requests.ts";
 import { objectRef } from "../shared/episode.ts";
+import { applying, deleting, patching } from "../shared/features/lifecycle/actions.ts";
 import { overlay } from "../shared/overlay.ts";
-import { applying, deleting, inOrder, patching } from "./changes.ts";
+import { inOrder } from "./changes.ts";
 import type { Inputs } from "./component.ts";
 import { missingEvents, TO_API } from "./connection-faults.ts";
 

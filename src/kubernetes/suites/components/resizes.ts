@@ -4,9 +4,9 @@ import { isSidecar } from "../../../../models/machinery/pods.ts";
 import { milliValue, value } from "../../../../models/machinery/quantity.ts";
 import { weighted } from "../../../engine/generators/arbitrary.ts";
 import { type Arbitrary, fc } from "../../../engine/harness/suite/fast-check.ts";
-import type { Action, ObjectRef } from "../shared/features/lifecycle/actions.ts";
+import type { ObjectRef } from "../shared/episode.ts";
+import { type Action, reporting } from "../shared/features/lifecycle/actions.ts";
 import { overlay } from "../shared/overlay.ts";
-import { reporting } from "./changes.ts";
 
 /** The amounts that a container has and that its node has promised, as multiples of the amount in its spec. */
 interface Stage {

@@ -6,10 +6,10 @@ import { type Arbitrary, fc } from "../../../engine/harness/suite/fast-check.ts"
 import type { ClusterOperation } from "../../cluster/scenario/operations.ts";
 import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
 import { asKubeObject } from "../../cluster/system/requests.ts";
-import { kubectl, objectRef } from "../shared/episode.ts";
-import { type Action, barePod, type ObjectRef } from "../shared/features/lifecycle/actions.ts";
+import { kubectl, nodeRef, type ObjectRef, objectRef } from "../shared/episode.ts";
+import { type Action, applying, barePod, deleting, patching, reporting } from "../shared/features/lifecycle/actions.ts";
 import { overlay } from "../shared/overlay.ts";
-import { applying, deleting, inOrder, patching, reporting } from "./changes.ts";
+import { inOrder } from "./changes.ts";
 import { type Inputs, oneOf } from "./component.ts";
 import { endingResize, reportsResources } from "./resizes.ts";
 import { type Aspect, NODE, NODE_CONDITIONS } from "./scheduler.ts";
@@ -87,7 +87,7 @@ function priorityClassOf(object: ManifestSpec) {
 function addNode(zone: string): Action {
   const name = `node-in-${zone}`;
   const labels = { [keys.HOSTNAME_LABEL]: name, [keys.ZONE_LABEL]: zone, size: "2" };
-  return create(objectRef("nodes", "", name), { ...NODE, metadata: { name, labels } });
+  return create(nodeRef(name), { ...NODE, metadata: { name, labels } });
 }
 
 const NOT_DELETED = { deletionTimestamp: null, deletionGracePeriodSeconds: null };

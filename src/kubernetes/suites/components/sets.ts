@@ -9,9 +9,10 @@ import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
 import { asKubeObject } from "../../cluster/system/requests.ts";
 import { asStored } from "../../cluster/system/stub-api.ts";
 import { listOf } from "../shared/draws.ts";
-import { objectRef } from "../shared/episode.ts";
+import { nodeRef, objectRef } from "../shared/episode.ts";
+import { applying, deleting, patching } from "../shared/features/lifecycle/actions.ts";
 import { overlay } from "../shared/overlay.ts";
-import { anyOf, applying, changing, deleting, patching } from "./changes.ts";
+import { anyOf, changing } from "./changes.ts";
 import { ago, type Component, controlledBy, few, fewParts, ofKind, oneOf, withProbability } from "./component.ts";
 import { withConnectionFaults } from "./connection-faults.ts";
 import { LABELS, membership, ownerMetadata, podChange, somePods, TEMPLATE, workloadChange } from "./pods.ts";
@@ -293,7 +294,7 @@ function pinned(pod: ManifestSpec, nodeName: string): object {
   return { ...affinity, ...(isBound && { nodeName }) };
 }
 
-const FIRST_NODE = objectRef("nodes", "", "node-1");
+const FIRST_NODE = nodeRef("node-1");
 
 const nodeChange = anyOf(
   ...[null, ...["NoExecute", "NoSchedule"].map((effect) => [{ key: "t", effect }])].map((taints) =>

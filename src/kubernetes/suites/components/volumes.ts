@@ -6,9 +6,10 @@ import { type Arbitrary, fc } from "../../../engine/harness/suite/fast-check.ts"
 import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
 import { stubUid } from "../../cluster/system/stub-api.ts";
 import { listOf } from "../shared/draws.ts";
-import { objectRef } from "../shared/episode.ts";
+import { objectRef, podRef } from "../shared/episode.ts";
+import { deleting, patching, reporting } from "../shared/features/lifecycle/actions.ts";
 import { overlay } from "../shared/overlay.ts";
-import { changes, deleting, patching, reporting } from "./changes.ts";
+import { changes } from "./changes.ts";
 import { ago, type Component, controlledBy, ofKind, oneOf, withProbability } from "./component.ts";
 import { anyNode, nodeChange, nodeOf, nodeState } from "./nodes.ts";
 import { somePods } from "./pods.ts";
@@ -20,7 +21,7 @@ const DELETED = { deletionTimestamp: ago(5), deletionGracePeriodSeconds: 0 };
 const claimName = (number: number) => `web-${number}-data`;
 const claimRef = (number: number) => objectRef("persistentvolumeclaims", "default", claimName(number));
 const volumeRef = (number: number) => objectRef("persistentvolumes", "", `volume-${number}`);
-const anyPod = fc.constantFrom(...[1, 2].map((number) => objectRef("pods", "default", `web-${number}`)));
+const anyPod = fc.constantFrom(...[1, 2].map((number) => podRef(`web-${number}`)));
 
 function claimOf(number: number, ...parts: readonly object[]): ManifestSpec {
   return parts.reduce<ManifestSpec>(overlay, {
@@ -153,8 +154,8 @@ export const VOLUME_BINDER: Component = {
           deleting(claimRef(1)),
           deleting(claimRef(1)),
           deleting(volumeRef(1)),
-          deleting(objectRef("pods", "default", "web-1"), { gracePeriodSeconds: 0 }),
-          reporting(objectRef("pods", "default", "web-1"), { phase: "Succeeded" }),
+          deleting(podRef("web-1"), { gracePeriodSeconds: 0 }),
+          reporting(podRef("web-1"), { phase: "Succeeded" }),
           patching(volumeRef(1), { spec: { claimRef: null } }),
           patching(volumeRef(1), { spec: { persistentVolumeReclaimPolicy: "Delete" } }),
         ),

@@ -4,9 +4,9 @@ import { merged } from "../../../engine/generators/arbitrary.ts";
 import { type Arbitrary, fc } from "../../../engine/harness/suite/fast-check.ts";
 import { asKubeObject } from "../../cluster/system/requests.ts";
 import { objectRef } from "../shared/episode.ts";
-import { HOLD } from "../shared/features/lifecycle/actions.ts";
+import { HOLD, patching } from "../shared/features/lifecycle/actions.ts";
 import { overlay } from "../shared/overlay.ts";
-import { changeTime, patching } from "./changes.ts";
+import { changeTime } from "./changes.ts";
 import { ago, controlledBy, type Inputs, oneOf, withProbability } from "./component.ts";
 import { LABELS } from "./pods.ts";
 

@@ -4,7 +4,15 @@ import { fc } from "../../../engine/harness/suite/fast-check.ts";
 import type { Fault } from "../../../engine/simulator/faults.ts";
 import type { ClusterOperation } from "../../cluster/scenario/operations.ts";
 import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
-import { drawEpisode, type EpisodeGenerator, episodeStart, kubectl, objectRef } from "../shared/episode.ts";
+import {
+  drawEpisode,
+  type EpisodeGenerator,
+  episodeStart,
+  kubectl,
+  nodeRef,
+  objectRef,
+  podRef,
+} from "../shared/episode.ts";
 import { heldRequests } from "../shared/features/batch/disturbances.ts";
 import type { NetworkEpisodeContext } from "./services.ts";
 
@@ -53,7 +61,6 @@ export const competingServices: EpisodeGenerator<NetworkEpisodeContext> = (conte
     const workload = Array.from({ length: count }, (_, i) => create(atMs + i * apartMs, i, service(`${i}`)));
     const later = atMs + count * apartMs + 1500;
     return {
-      faults: [],
       workload: [...workload, remove(later, 0, `r${offset}-0`), create(later + afterMs, 1, service("late"))],
     };
   });
@@ -98,7 +105,7 @@ export const blockPatchFails: EpisodeGenerator<NetworkEpisodeContext> = (context
         return { kind: "link", atMs: 0, on, durationMs: 60, from, to, loss: 1 };
       }),
     );
-    return { faults, workload: [] };
+    return { faults };
   });
 
 /**
@@ -116,7 +123,7 @@ export const transientNode: EpisodeGenerator<NetworkEpisodeContext> = (context) 
     const node = { apiVersion: "v1", kind: "Node", metadata: { name: "transient" } };
     const life = (fromMs: number, forMs: number) => [
       create(fromMs, 2, node),
-      kubectl.delete(fromMs + forMs, 2, objectRef("nodes", "", "transient")),
+      kubectl.delete(fromMs + forMs, 2, nodeRef("transient")),
     ];
     const hold = (request: string, durationMs: number) => heldRequests(context, request, { atMs }, durationMs);
     return {
@@ -147,15 +154,11 @@ export const nodeJoinsLate: EpisodeGenerator<NetworkEpisodeContext> = (context) 
     if (!isNew)
       return {
         faults: [{ kind: "crash", atMs: 1, target: nodes[index]!, downMs: atMs, torn: false }, ...faults],
-        workload: [],
       };
     const ref = { resource: "nodes", namespace: "", name: nodes[index]! };
     return {
       faults: [...faults, { kind: "kill", atMs: atMs + missingMs, target: kubelets[index]!, downMs: 200 }],
-      workload: [
-        kubectl.delete(atMs, session, ref),
-        kubectl.delete(atMs + 100, session, objectRef("pods", "default", `${backend.name}-*`)),
-      ],
+      workload: [kubectl.delete(atMs, session, ref), kubectl.delete(atMs + 100, session, podRef(`${backend.name}-*`))],
     };
   });
 };

@@ -10,6 +10,7 @@ import {
   type EpisodeGenerator,
   episodeStart,
   kubectl,
+  nodeRef,
   objectRef,
   session,
 } from "../shared/episode.ts";
@@ -43,7 +44,7 @@ const scaleToZero: EpisodeGenerator<NetworkEpisodeContext> = (context) =>
       scale(atMs + i * 2 * durationMs, 0);
       scale(atMs + (i * 2 + 1) * durationMs, Math.max(1, replicas));
     }
-    return { faults: [], workload };
+    return { workload };
   });
 
 /** A service changes under traffic: its selector, its ports, its type or its policies. */
@@ -61,7 +62,7 @@ const serviceChanges: EpisodeGenerator<NetworkEpisodeContext> = (context) =>
     const [change, back] = changeOf(plan, field, context);
     const workload = [patch(atMs, change)];
     if (isReverted) workload.push(patch(atMs + durationMs, back));
-    return { faults: [], workload };
+    return { workload };
   });
 
 type ServiceField = "selector" | "ports" | "type" | "policy" | "externalPolicy" | "sticky";
@@ -121,7 +122,6 @@ const serviceRecreated: EpisodeGenerator<NetworkEpisodeContext> = (context) =>
   }).map(({ atMs, plan, afterMs, session }) => {
     const ref = { resource: "services", namespace: NAMESPACE, name: plan.name };
     return {
-      faults: [],
       workload: [
         kubectl.delete(atMs, session, ref, { wait: true }),
         kubectl.apply(atMs + afterMs, session, [serviceManifest(plan)]),
@@ -147,7 +147,7 @@ const podsRemoved: EpisodeGenerator<NetworkEpisodeContext> = (context) =>
         ? { kind: "label", ...at, values: { app: "nobody" } }
         : { kind: "delete", ...at, wait: false, ...(grace === undefined ? {} : { gracePeriodSeconds: grace }) };
     });
-    return { faults: [], workload };
+    return { workload };
   });
 
 /** A proxy dies and restarts, or its node has a power failure, at any time or while the proxy writes its rules. */
@@ -164,7 +164,7 @@ const proxyDies: EpisodeGenerator<NetworkEpisodeContext> = (context) =>
     const process = context.cast.proxies[index]!;
     const on = detail === null ? {} : { on: { process, effect: "persist" as const, detail, nth, edge } };
     const target = mode === "kill" ? process : context.cast.nodes[index]!;
-    return { faults: [outage(mode, { atMs, ...on }, target, downMs)], workload: [] };
+    return { faults: [outage(mode, { atMs, ...on }, target, downMs)] };
   });
 
 /** Watch events for a proxy or for the DNS server are late or lost. */
@@ -177,7 +177,7 @@ const staleProxy: EpisodeGenerator<NetworkEpisodeContext> = (context) =>
     durationMs: fc.integer({ min: 500, max: 8000 }),
   }).map(({ atMs, to, from, mode, durationMs }) => {
     const link = { atMs, durationMs, from, to };
-    return { faults: [lagOf(mode, link)], workload: [] };
+    return { faults: [lagOf(mode, link)] };
   });
 
 function lagOf(
@@ -214,7 +214,6 @@ const nodePartition: EpisodeGenerator<NetworkEpisodeContext> = (context) => {
     const { proxies, runtimes } = context.cast;
     return {
       faults: [cut(proxies[first]!, runtimes[second]!), cut(runtimes[second]!, proxies[first]!)],
-      workload: [],
     };
   });
 };
@@ -242,7 +241,7 @@ const foreignSlice: EpisodeGenerator<NetworkEpisodeContext> = (context) =>
       kubectl.apply(atMs, 2, [foreignSliceManifest(`zz-${name}`, name, { endpoints, ports })]),
       kubectl.delete(atMs + durationMs, 2, objectRef("endpointslices", NAMESPACE, `zz-${name}`)),
     ];
-    return { faults: [], workload };
+    return { workload };
   });
 
 /** A node moves to another zone, which changes the endpoints that topology-aware routing prefers. */
@@ -253,8 +252,7 @@ const zoneChanges: EpisodeGenerator<NetworkEpisodeContext> = (context) =>
     zone: fc.constantFrom("zone-1", "zone-2"),
     session,
   }).map(({ atMs, node, zone, session }) => ({
-    faults: [],
-    workload: [kubectl.label(atMs, session, objectRef("nodes", "", node), { [ZONE_LABEL]: zone })],
+    workload: [kubectl.label(atMs, session, nodeRef(node), { [ZONE_LABEL]: zone })],
   }));
 
 /**

@@ -117,6 +117,6 @@ export const manualSlices: EpisodeGenerator<NetworkEpisodeContext> = (context) =
       ...writes,
       ...(handedOver === null ? [] : [label(handedOver, "other"), label(handedOver + 1, null)]),
     ];
-    return { faults: [], workload };
+    return { workload };
   });
 };

@@ -4,12 +4,12 @@ import { weighted } from "../../../engine/generators/arbitrary.ts";
 import { type Arbitrary, fc } from "../../../engine/harness/suite/fast-check.ts";
 import type { TrafficPlanSpec } from "../../cluster/scenario/network.ts";
 import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
-import { changes, deleting, patching, reporting } from "../components/changes.ts";
+import { changes } from "../components/changes.ts";
 import { type Component, ofKind, oneOf, withProbability } from "../components/component.ts";
 import { SERVICE, SLICE, zone, zonedNode } from "../components/endpoints.ts";
-import { listOf } from "../shared/draws.ts";
-import { objectRef } from "../shared/episode.ts";
-import type { Action } from "../shared/features/lifecycle/actions.ts";
+import { listOf, some } from "../shared/draws.ts";
+import { nodeRef } from "../shared/episode.ts";
+import { type Action, deleting, patching, reporting } from "../shared/features/lifecycle/actions.ts";
 import { overlay } from "../shared/overlay.ts";
 import { conditions, foreignSliceManifest, PORTS, placeOf, slicePorts } from "./manual-slices.ts";
 
@@ -109,12 +109,12 @@ const plan: Arbitrary<TrafficPlanSpec> = fc
 
 const otherChange: Arbitrary<Action> = fc.oneof(
   policy.map((internalTrafficPolicy) => patching(SERVICE, { spec: { internalTrafficPolicy } })),
-  zone.map((name) => patching(objectRef("nodes", "", "node-1"), { metadata: { labels: { [keys.ZONE_LABEL]: name } } })),
+  zone.map((name) => patching(nodeRef("node-1"), { metadata: { labels: { [keys.ZONE_LABEL]: name } } })),
   fc.constantFrom(
     deleting(SLICE),
     patching(SLICE, { ports: PORTS.map((port) => ({ ...port, port: 8000 + port.port })) }),
     deleting(SERVICE),
-    deleting(objectRef("nodes", "", "node-2")),
+    deleting(nodeRef("node-2")),
     reporting(SERVICE, { loadBalancer: null }),
     patching(SERVICE, { spec: { sessionAffinity: "None", sessionAffinityConfig: null } }),
     patching(SERVICE, { spec: { externalIPs: [EXTERNAL_IP] } }),

@@ -12,7 +12,7 @@ import {
 import type { ClusterOperation } from "../../cluster/scenario/operations.ts";
 import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
 import type { WorkloadPatch } from "../../cluster/scenario/workload-plan.ts";
-import { kubectl, objectRef } from "../shared/episode.ts";
+import { kubectl, nodeRef } from "../shared/episode.ts";
 import type { NodePlan } from "../shared/features/scheduling/nodes.ts";
 
 /**
@@ -67,7 +67,7 @@ export function inPool(pool: string): readonly WorkloadPatch[] {
  * pods of its pool is kept.
  */
 export function taintsReplaced(node: string, taints: NodePlan["taints"]): ClusterOperation {
-  return kubectl.patch(0, 3, objectRef("nodes", "", node), { spec: { taints: [POOL_TAINT, ...taints] } });
+  return kubectl.patch(0, 3, nodeRef(node), { spec: { taints: [POOL_TAINT, ...taints] } });
 }
 
 /** Returns the operation that creates these objects. Unlike `apply`, it does not read them first. */

@@ -31,8 +31,10 @@ export type EpisodeGenerator<Context = ClusterEpisodeContext> = (context: Contex
 export function drawEpisode<T>(parameters: { readonly [K in keyof T]: Arbitrary<T[K]> | null }) {
   const isPossible = !Object.values(parameters).includes(null);
   return {
-    map: (build: (drawn: T) => ClusterEpisode): Arbitrary<ClusterEpisode> =>
-      isPossible ? (fc.record(parameters as object) as Arbitrary<T>).map(build) : EMPTY_EPISODE,
+    map(build: (drawn: T) => Partial<ClusterEpisode>): Arbitrary<ClusterEpisode> {
+      if (!isPossible) return EMPTY_EPISODE;
+      return fc.record(parameters as object).map((drawn) => ({ faults: [], workload: [], ...build(drawn as T) }));
+    },
   };
 }
 
@@ -76,15 +78,30 @@ export function objectRef(resource: string, namespace: string, name: string) {
   return { resource, namespace, name };
 }
 
-type ObjectRef = ReturnType<typeof objectRef>;
+export type ObjectRef = ReturnType<typeof objectRef>;
+
+export const podRef = (name: string) => objectRef("pods", "default", name);
+export const nodeRef = (name: string) => objectRef("nodes", "", name);
+
+/** Selects the first pod whose name begins with that of a workload. */
+export function firstPodOf({ name, namespace }: Pick<WorkloadPlan, "name" | "namespace">): ObjectRef {
+  return objectRef("pods", namespace, `${name}-*`);
+}
+
+/** The optional fields of a kind of operation. */
+export type OptionsOf<Kind> = Partial<Extract<ClusterOperation, { readonly kind: Kind }>>;
 
 /** Builds the operations that episodes use most. */
 export const kubectl = {
   apply(atMs: number, session: number, objects: readonly ManifestSpec[]): ClusterOperation {
     return { kind: "apply", atMs, session, objects, manifests: [] };
   },
-  delete(atMs: number, session: number, object: ObjectRef, { wait = false } = {}) {
-    return { kind: "delete", atMs, session, ...object, wait } as const;
+  /** Unlike `apply`, this command does not read the objects first. */
+  create(atMs: number, session: number, objects: readonly ManifestSpec[]): ClusterOperation {
+    return { kind: "create", atMs, session, objects, manifests: [] };
+  },
+  delete(atMs: number, session: number, object: ObjectRef, options: OptionsOf<"delete"> = {}) {
+    return { kind: "delete", atMs, session, ...object, wait: false, ...options } as const;
   },
   scale(atMs: number, session: number, object: ObjectRef, replicas: number): ClusterOperation {
     return { kind: "scale", atMs, session, ...object, replicas };
@@ -95,8 +112,12 @@ export const kubectl = {
   label(atMs: number, session: number, object: ObjectRef, values: Record<string, string>): ClusterOperation {
     return { kind: "label", atMs, session, ...object, values };
   },
-  patch(atMs: number, session: number, object: ObjectRef, patch: ManifestSpec): ClusterOperation {
-    return { kind: "patch", atMs, session, ...object, type: "merge", patch };
+  patch(atMs: number, session: number, object: ObjectRef, patch: ManifestSpec, options: OptionsOf<"patch"> = {}) {
+    return { kind: "patch", atMs, session, ...object, type: "merge", patch, ...options } as const;
+  },
+  /** Writes a status with a strategic merge patch, which keeps the conditions that it does not name. */
+  patchStatus(atMs: number, session: number, object: ObjectRef, status: ManifestSpec): ClusterOperation {
+    return { kind: "patch", atMs, session, ...object, type: "strategic", subresource: "status", patch: { status } };
   },
 };
 

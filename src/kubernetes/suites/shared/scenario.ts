@@ -18,7 +18,7 @@ import type { FeatureTable } from "./features/feature.ts";
 import { OPERATION_KINDS, SESSIONS, startReplicas } from "./operations.ts";
 import { overlay } from "./overlay.ts";
 import { quietSettings, REAL_TIMINGS, SHORT_TIMINGS, type Timings } from "./timings.ts";
-import { IMAGE_BEHAVIOURS, IMAGES } from "./workloads.ts";
+import { IMAGE_BEHAVIOURS, IMAGES, isJob } from "./workloads.ts";
 
 /**
  * The random choices for one cluster run: its size, its timings, and its kinds of operation, fault and episode. Each
@@ -101,11 +101,7 @@ const sizes: Arbitrary<ClusterShape> = fc.record({
   snapshots: weighted([3, false], [1, true]),
 });
 
-export const DEFAULT_CONFIG: GeneratorConfig = {
-  workloads: WORKLOAD_KINDS,
-  episodes: EPISODE_KINDS,
-  sizes,
-};
+export const DEFAULT_CONFIG: GeneratorConfig = { workloads: WORKLOAD_KINDS, episodes: EPISODE_KINDS, sizes };
 
 const plan: Arbitrary<Omit<WorkloadPlan, "name" | "kind" | "image" | "namespace">> = fc.record({
   replicas: startReplicas,
@@ -125,10 +121,9 @@ const plan: Arbitrary<Omit<WorkloadPlan, "name" | "kind" | "image" | "namespace"
 
 function planOf(kinds: readonly WorkloadKind[]): Arbitrary<Omit<WorkloadPlan, "name" | "namespace">> {
   return fc.tuple(fc.constantFrom(...kinds), plan, startImage).map(([kind, rest, image]) => {
-    const isJob = kind === "Job" || kind === "CronJob";
     // If both were 0, a rollout could not make progress.
     const surge = rest.unavailable === 0 && rest.surge === 0 ? 1 : rest.surge;
-    return { ...rest, surge, kind, image: isJob ? jobImage(image) : image };
+    return { ...rest, surge, kind, image: isJob({ kind }) ? jobImage(image) : image };
   });
 }
 
@@ -143,15 +138,8 @@ function plansOf(areas: readonly Area[], kinds: readonly WorkloadKind[], maxLeng
   );
 }
 
-const startImage = fc.constantFrom(
-  IMAGES.v1,
-  IMAGES.v1,
-  IMAGES.v1,
-  IMAGES.slow,
-  IMAGES.flaky,
-  IMAGES.stubborn,
-  IMAGES.stalling,
-);
+const { v1, slow, flaky, stubborn, stalling } = IMAGES;
+const startImage = fc.constantFrom(v1, v1, v1, slow, flaky, stubborn, stalling);
 
 function jobImage(image: string): string {
   if (image === IMAGES.slow || image === IMAGES.stubborn) return IMAGES.longJob;

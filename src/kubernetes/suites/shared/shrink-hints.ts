@@ -18,11 +18,8 @@ export const CLUSTER_SHRINK_HINTS: ShrinkHints<ClusterScenario> = {
 };
 
 function objectsOf(operation: ClusterOperation): readonly ManifestSpec[] {
-  return "objects" in operation
-    ? operation.objects
-    : "object" in operation && operation.object
-      ? [operation.object]
-      : [];
+  if ("objects" in operation) return operation.objects;
+  return "object" in operation && operation.object ? [operation.object] : [];
 }
 
 function allObjectsOf({ system, workload }: ClusterScenario): readonly ManifestSpec[] {
@@ -129,6 +126,7 @@ function removableObjects(scenario: ClusterScenario): RemovableParts<ClusterScen
 interface Field {
   readonly object: ManifestSpec;
   readonly path: readonly string[];
+  readonly isContainer: boolean;
 }
 
 /** The fields whose own fields may go one by one. Any other field, such as a probe, goes as a whole. */
@@ -136,11 +134,7 @@ const NESTED = /^(metadata|spec|template|jobTemplate|containers|initContainers|r
 /** The fields that identify an object, or tie it to its pods. */
 const KEPT = /^(apiVersion|kind|name|namespace|image|selector|labels)$/;
 
-function* fieldsOf(
-  object: ManifestSpec,
-  value: object,
-  path: readonly string[],
-): Iterable<Field & { isContainer: boolean }> {
+function* fieldsOf(object: ManifestSpec, value: object, path: readonly string[]): Iterable<Field> {
   for (const [key, part] of Object.entries(value)) {
     const field = { object, path: [...path, key], isContainer: Array.isArray(value) };
     const isNested = NESTED.test(key) && (isObject(part) || (Array.isArray(part) && /ontainers$/.test(key)));
@@ -161,6 +155,11 @@ function withoutPaths(value: unknown, paths: readonly (readonly string[])[]): un
   return Array.isArray(value) ? entries.map(([, part]) => part) : Object.fromEntries(entries);
 }
 
+function withoutFields(object: ManifestSpec, fields: readonly Field[]): ManifestSpec {
+  const paths = fields.map(({ path }) => path);
+  return withoutPaths(object, paths) as ManifestSpec;
+}
+
 /** Whether the API server accepts an object. Objects that it cannot judge, such as incomplete ones, count as refused. */
 function isValid(object: unknown): boolean {
   try {
@@ -178,13 +177,7 @@ function removableFields(
   const objects = [...new Set(allObjectsOf(scenario))];
   const valid = new Set(objects.filter(isValid));
   const mayGo = (object: ManifestSpec, fields: readonly Field[]) =>
-    !valid.has(object) ||
-    isValid(
-      withoutPaths(
-        object,
-        fields.map(({ path }) => path),
-      ),
-    );
+    !valid.has(object) || isValid(withoutFields(object, fields));
   const parts = objects
     .flatMap((object) => [...fieldsOf(object, object, [])])
     .filter((field) => field.isContainer === (what === "containers") && mayGo(field.object, [field]));
@@ -194,14 +187,7 @@ function removableFields(
       const gone = parts.filter((field) => !kept.includes(field));
       const goneOf = (object: ManifestSpec) => gone.filter((field) => field.object === object);
       if (!objects.every((object) => goneOf(object).length === 0 || mayGo(object, goneOf(object)))) return null;
-      return withObjects(
-        scenario,
-        (object) =>
-          withoutPaths(
-            object,
-            goneOf(object).map(({ path }) => path),
-          ) as ManifestSpec,
-      );
+      return withObjects(scenario, (object) => withoutFields(object, goneOf(object)));
     },
   };
 }

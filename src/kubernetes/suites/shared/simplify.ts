@@ -1,5 +1,6 @@
 import { isObject } from "../../../../models/kernel/index.ts";
 import { deepEqual } from "../../../../models/machinery/equality.ts";
+import type { PersistentVolume } from "../../../../models/machinery/kinds/index.ts";
 import {
   type Rename,
   renameBy,
@@ -9,7 +10,7 @@ import {
 } from "../../../engine/generators/simplify.ts";
 import { type ClusterOperation, OperationSchema } from "../../cluster/scenario/operations.ts";
 import type { ClusterScenario } from "../../cluster/scenario/scenario.ts";
-import { type ClusterSpec, clusterWith, type ImageSpec } from "../../cluster/scenario/schema.ts";
+import { type ClusterSpec, clusterWith, type ImageSpec, type ManifestSpec } from "../../cluster/scenario/schema.ts";
 import { type ClusterSettings, settingsWith } from "../../cluster/scenario/settings.ts";
 import { processIdsOf, type Topology, topologyOf } from "../../cluster/system/process-ids.ts";
 import { REAL_TIMINGS, SHORT_TIMINGS } from "./timings.ts";
@@ -91,13 +92,11 @@ function exitsByItself({ exitsAfterMs, exitsTimes }: ImageSpec): boolean {
   return exitsAfterMs > 0 && exitsTimes === 0;
 }
 
-type Manifest = ClusterSpec["objects"][number];
-
 /**
  * Whether another object refers to this class, claim or volume. Shrinking must keep such objects: the referring object
  * would otherwise be rejected or wait forever, and the same property might fail for that unrelated reason.
  */
-export function isReferenced(object: Manifest, { system, workload }: ClusterScenario): boolean {
+export function isReferenced(object: ManifestSpec, { system, workload }: ClusterScenario): boolean {
   const reference = referenceTo(object);
   if (reference === null) return false;
   // A volume or a class that names a class does not wait for it.
@@ -109,33 +108,23 @@ export function isReferenced(object: Manifest, { system, workload }: ClusterScen
  * Returns the JSON fragment, such as `"priorityClassName":"high"`, whose presence in another object shows that it needs
  * this class, claim or volume. Returns null for other kinds.
  */
-function referenceTo(object: Manifest): string | null {
-  const { kind, metadata, spec = {} } = object as unknown as Named;
-  switch (kind) {
-    case "PriorityClass":
-      return field("priorityClassName", metadata.name);
-    case "StorageClass":
-      return field("storageClassName", metadata.name);
-    case "PersistentVolumeClaim":
-      return field("claimName", metadata.name);
-    case "PersistentVolume":
-      return field("storageClassName", spec.storageClassName ?? "");
-    default:
-      return null;
-  }
+function referenceTo(object: ManifestSpec): string | null {
+  const { kind, metadata, spec } = object as unknown as PersistentVolume;
+  const referrer = REFERRING_FIELDS.get(kind);
+  if (referrer === undefined) return null;
+  const name = kind === "PersistentVolume" ? (spec?.storageClassName ?? "") : metadata.name;
+  return `"${referrer}":${JSON.stringify(name)}`;
 }
 
-interface Named {
-  readonly kind: string;
-  readonly metadata: { readonly name: string };
-  readonly spec?: { readonly storageClassName?: string };
-}
+/** The field by which another object needs one of each kind. A claim needs the volumes of its class. */
+const REFERRING_FIELDS = new Map([
+  ["PriorityClass", "priorityClassName"],
+  ["StorageClass", "storageClassName"],
+  ["PersistentVolumeClaim", "claimName"],
+  ["PersistentVolume", "storageClassName"],
+]);
 
-function field(name: string, value: string): string {
-  return `${JSON.stringify(name)}:${JSON.stringify(value)}`;
-}
-
-function* fewerReplicas(object: Manifest): Iterable<Manifest> {
+function* fewerReplicas(object: ManifestSpec): Iterable<ManifestSpec> {
   const spec = object["spec"] as Readonly<Record<string, unknown>> | undefined;
   for (const field of ["replicas", "completions", "parallelism"]) {
     const count = spec?.[field];

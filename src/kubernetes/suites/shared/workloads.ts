@@ -54,6 +54,10 @@ export function resourceOf(kind: WorkloadKind): string {
   return `${kind.toLowerCase()}s`;
 }
 
+export function isJob({ kind }: Pick<WorkloadPlan, "kind">): boolean {
+  return kind === "Job" || kind === "CronJob";
+}
+
 /** The manifests of a workload, beginning with the workload itself. */
 export function manifestsOf(plan: WorkloadPlan): readonly ManifestSpec[] {
   const { name, namespace, budget, service, given, patches = [] } = plan;
@@ -64,13 +68,8 @@ export function manifestsOf(plan: WorkloadPlan): readonly ManifestSpec[] {
   if (budget !== null)
     manifests.push({ apiVersion: "policy/v1", kind: "PodDisruptionBudget", metadata, spec: { ...budget, selector } });
   if (plan.kind === "StatefulSet" && plan.claims !== "none") manifests.push(...volumesOf(plan));
-  if (service || plan.kind === "StatefulSet")
-    manifests.push({
-      apiVersion: "v1",
-      kind: "Service",
-      metadata,
-      spec: { selector: { app: name }, ports: [{ port: 80 }] },
-    });
+  const spec = { selector: { app: name }, ports: [{ port: 80 }] };
+  if (service || plan.kind === "StatefulSet") manifests.push({ apiVersion: "v1", kind: "Service", metadata, spec });
   return manifests;
 }
 
@@ -81,25 +80,13 @@ function applyPatch(workload: ManifestSpec, patch: WorkloadPatch): ManifestSpec 
   const inPlace = (part: unknown) => ({
     spec: workload["kind"] === "CronJob" ? { jobTemplate: { spec: part } } : part,
   });
-  const isJob = workload["kind"] === "Job" || workload["kind"] === "CronJob";
-  const parts = [
-    { metadata, spec },
-    inPlace(isJob ? job : {}),
-    inPlace({ template: { spec: pod } }),
-    inPlace({ template }),
-  ];
+  const ofJob = isJob(workload as Pick<WorkloadPlan, "kind">) ? job : {};
+  const parts = [{ metadata, spec }, ...[ofJob, { template: { spec: pod } }, { template }].map(inPlace)];
   return parts.reduce<ManifestSpec>(overlay, workload);
 }
 
 /** All volumes that a StatefulSet may ever claim, with a storage class that has no provisioner. */
 function volumesOf({ name, claims, patches = [] }: WorkloadPlan): readonly ManifestSpec[] {
-  const storageClass = {
-    apiVersion: "storage.k8s.io/v1",
-    kind: "StorageClass",
-    metadata: { name: `local-${name}` },
-    provisioner: NO_PROVISIONER,
-    volumeBindingMode: claims,
-  };
   const volumes = Array.from({ length: VOLUMES }, (_, i) => ({
     apiVersion: "v1",
     kind: "PersistentVolume",
@@ -113,7 +100,7 @@ function volumesOf({ name, claims, patches = [] }: WorkloadPlan): readonly Manif
         : { hostPath: { path: `/volumes/${name}-${i}` } }),
     },
   }));
-  return [storageClass, ...volumes];
+  return [storageClass(`local-${name}`, { provisioner: NO_PROVISIONER, volumeBindingMode: claims }), ...volumes];
 }
 
 /**
@@ -187,15 +174,12 @@ function workloadOf(plan: WorkloadPlan): ManifestSpec {
 }
 
 function jobSpecOf(plan: WorkloadPlan) {
-  const template = templateOf(
-    { ...plan, readinessProbe: false, livenessProbe: false },
-    plan.recreate ? "OnFailure" : "Never",
-  );
+  const restartPolicy = plan.recreate ? "OnFailure" : "Never";
   return {
     completions: plan.replicas,
     parallelism: Math.max(1, Math.ceil(plan.replicas / 2)),
     backoffLimit: plan.image === IMAGES.failingJob ? 2 : 20,
-    template,
+    template: templateOf({ ...plan, readinessProbe: false, livenessProbe: false }, restartPolicy),
   };
 }
 
@@ -218,13 +202,25 @@ function templateOf(plan: WorkloadPlan, restartPolicy: string) {
       ],
       restartPolicy,
       terminationGracePeriodSeconds: graceSeconds,
-      ...(plan.kind === "DaemonSet"
-        ? {}
-        : { tolerations: [toleration(NOT_READY_TAINT), toleration(UNREACHABLE_TAINT)] }),
+      ...(plan.kind !== "DaemonSet" && { tolerations: [NOT_READY_TAINT, UNREACHABLE_TAINT].map(toleration) }),
     },
   };
 }
 
-export function namespaceManifest(name: string): ManifestSpec {
-  return { apiVersion: "v1", kind: "Namespace", metadata: { name } };
+/** Returns an object. An empty namespace is left out, and the `metadata` of `rest` follows the name. */
+export function manifest(apiVersion: string, kind: string, namespace: string, name: string, rest: object = {}) {
+  const { metadata = {}, ...content } = rest as { readonly metadata?: object };
+  return { apiVersion, kind, metadata: { name, ...(namespace && { namespace }), ...metadata }, ...content };
+}
+
+export function namespaceManifest(name: string, rest: object = {}): ManifestSpec {
+  return manifest("v1", "Namespace", "", name, rest);
+}
+
+export function priorityClass(name: string, rest: object): ManifestSpec {
+  return manifest("scheduling.k8s.io/v1", "PriorityClass", "", name, rest);
+}
+
+export function storageClass(name: string, rest: object): ManifestSpec {
+  return manifest("storage.k8s.io/v1", "StorageClass", "", name, rest);
 }

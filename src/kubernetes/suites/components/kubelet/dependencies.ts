@@ -5,9 +5,8 @@ import { type Arbitrary, fc } from "../../../../engine/harness/suite/fast-check.
 import type { ManifestSpec } from "../../../cluster/scenario/schema.ts";
 import type { WorkloadPatch } from "../../../cluster/scenario/workload-plan.ts";
 import { objectRef } from "../../shared/episode.ts";
-import type { Action } from "../../shared/features/lifecycle/actions.ts";
+import { type Action, applying, deleting, reporting } from "../../shared/features/lifecycle/actions.ts";
 import { KEY, references } from "../../shared/features/pods/dependencies.ts";
-import { applying, deleting, reporting } from "../changes.ts";
 import { NODE } from "./events.ts";
 
 /** The fields by which a pod and its main container need an object, the objects at the start, and their change. */

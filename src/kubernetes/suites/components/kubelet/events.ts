@@ -6,12 +6,11 @@ import type { Fault } from "../../../../engine/simulator/faults.ts";
 import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
 import type { ManifestSpec } from "../../../cluster/scenario/schema.ts";
 import { mixture, rarely } from "../../shared/draws.ts";
-import { objectRef } from "../../shared/episode.ts";
+import { nodeRef, type ObjectRef, objectRef } from "../../shared/episode.ts";
 import { midWork } from "../../shared/episodes/node-restarts.ts";
 import { OTHER_CONDITION, otherField } from "../../shared/episodes/pods.ts";
-import { type Action, HOLD, type ObjectRef } from "../../shared/features/lifecycle/actions.ts";
+import { type Action, applying, deleting, HOLD, patching, reporting } from "../../shared/features/lifecycle/actions.ts";
 import { IMAGES } from "../../shared/workloads.ts";
-import { applying, deleting, patching, reporting } from "../changes.ts";
 import { GATE, NODE_LABELS, TAINT } from "./pods.ts";
 
 export const NODE = "node-1";
@@ -115,7 +114,7 @@ const anyChange: Arbitrary<PodChange> = mixture(
   [1, deadline],
 );
 
-const NODE_REF = objectRef("nodes", "", NODE);
+const NODE_REF = nodeRef(NODE);
 const [POOL] = Object.keys(NODE_LABELS);
 
 /** Generates a change of the Node after which it admits fewer pods. */

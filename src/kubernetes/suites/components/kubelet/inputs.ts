@@ -6,12 +6,12 @@ import type { Fault } from "../../../../engine/simulator/faults.ts";
 import { clusterWith } from "../../../cluster/scenario/schema.ts";
 import { topologyOf } from "../../../cluster/system/process-ids.ts";
 import { listOf, mixture } from "../../shared/draws.ts";
-import { objectRef } from "../../shared/episode.ts";
+import { podRef } from "../../shared/episode.ts";
 import { killsAtEachStep } from "../../shared/episodes/node-restarts.ts";
 import { PRIORITY_CLASS, podOf } from "../../shared/episodes/pods.ts";
-import type { Action } from "../../shared/features/lifecycle/actions.ts";
+import { type Action, applying } from "../../shared/features/lifecycle/actions.ts";
 import { IMAGES } from "../../shared/workloads.ts";
-import { applying, inOrder } from "../changes.ts";
+import { inOrder } from "../changes.ts";
 import { ago, type Inputs, oneOf, withProbability } from "../component.ts";
 import { type Dependency, dependency } from "./dependencies.ts";
 import {
@@ -231,7 +231,7 @@ function partsOf(index: number, { plan, created, changes }: Life, focusMs: numbe
   const { shape, images } = realized(name, plan);
   const pod = podOf(name, NODE, shape);
   const createdMs = created?.(focusMs) ?? 0;
-  const ref = objectRef("pods", "default", name);
+  const ref = podRef(name);
   const later = changes.map(([at, change]) => [Math.max(createdMs, at(focusMs)), change(pod, ref)] as const);
   // The order of creation differs from that of the names, and a pod is older than its start.
   const metadata = { ...shape.metadata, creationTimestamp: ago(2 + index) };

@@ -7,9 +7,8 @@ import { fc, sampleSync } from "../../../../engine/harness/suite/fast-check.ts";
 import { type ClusterScenario, scenarioWith } from "../../../cluster/scenario/scenario.ts";
 import { controlPlaneSuite as suite } from "../../control-plane/suite.ts";
 import { objectRef } from "../../shared/episode.ts";
-import { barePod } from "../../shared/features/lifecycle/actions.ts";
+import { applying, barePod, deleting } from "../../shared/features/lifecycle/actions.ts";
 import type { ClusterSuite } from "../../shared/suite-base.ts";
-import { applying, deleting } from "../changes.ts";
 import { KUBELET_COMPONENT } from "./index.ts";
 
 const pod = (name: string, nodeName = "node-1") => barePod({ name }, { nodeName });

@@ -5,8 +5,7 @@ import type { Fault } from "../../../../engine/simulator/faults.ts";
 import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
 import type { ManifestSpec } from "../../../cluster/scenario/schema.ts";
 import type { Topology } from "../../../cluster/system/process-ids.ts";
-import type { ClusterEpisodeContext } from "../../shared/episode.ts";
-import { kubectl, objectRef } from "../../shared/episode.ts";
+import { type ClusterEpisodeContext, kubectl, podRef } from "../../shared/episode.ts";
 
 export const LEADER = "schedulerLeader";
 
@@ -42,7 +41,7 @@ export function applyInSequence(
 
 /** Deletes a pod, if it still exists. */
 export function podDeleted(name: string, atMs: number, more: object = {}): ClusterOperation {
-  return { ...kubectl.delete(atMs, 3, objectRef("pods", "default", name)), ...more };
+  return { ...kubectl.delete(atMs, 3, podRef(name)), ...more };
 }
 
 /**

@@ -12,7 +12,8 @@ import {
   type EpisodeGenerator,
   episodeStart,
   kubectl,
-  objectRef,
+  nodeRef,
+  podRef,
 } from "../../shared/episode.ts";
 import { nodeChange, nodePlans, toleration } from "../../shared/features/scheduling/nodes.ts";
 import { IMAGES } from "../../shared/workloads.ts";
@@ -51,7 +52,7 @@ function change({ apps, nodeChange }: Site, pods: readonly ManifestSpec[]): Arbi
   const ofPod = fc.constantFrom(...pods).chain((manifest) => {
     const { name } = manifest["metadata"] as { readonly name: string };
     const { tolerations } = manifest["spec"] as { readonly tolerations: readonly object[] };
-    const ref = objectRef("pods", "default", name);
+    const ref = podRef(name);
     return fc.oneof(
       fc.constant(podDeleted(name, 0)),
       fc.constant(podDeleted(name, 0, { gracePeriodSeconds: 0 })),
@@ -128,7 +129,7 @@ export const barePodChurn: EpisodeGenerator = (given) =>
       const { node, key, value, effect, remove } = operation;
       return taintsReplaced(node, remove || effect === "NoExecute" ? [] : [{ key, value, effect }]);
     };
-    const deletion = anyNode(context).map((node) => kubectl.delete(0, 3, objectRef("nodes", "", node)));
+    const deletion = anyNode(context).map((node) => kubectl.delete(0, 3, nodeRef(node)));
     const anyNodeChange = fc.oneof(nodeChange(context).map(asPatch), deletion);
     const site = { context, apps: BARE_APPS, patches: inPool(POOL), nodeChange: anyNodeChange };
     const drawn = fc.tuple(

@@ -7,7 +7,7 @@ import {
   type EpisodeGenerator,
   episodeStart,
   kubectl,
-  objectRef,
+  nodeRef,
   workloadRef,
 } from "../../shared/episode.ts";
 import { DEDICATED, DISK } from "../nodes.ts";
@@ -40,9 +40,9 @@ export const nodeReplaced: EpisodeGenerator = (context) => {
     const name = cast.nodes[index]!;
     const pods = Array.from({ length: burst }, (_, i) => pod(`late-${i + 1}`, { ...plan, app: "late", friend: "w1" }));
     const workload: ClusterOperation[] = [
-      kubectl.delete(atMs, 1, objectRef("nodes", "", name)),
+      kubectl.delete(atMs, 1, nodeRef(name)),
       ...applyInSequence(pods, atMs + 400, { everyMs: 100 }),
-      kubectl.label(atMs + backMs + 1500, 3, objectRef("nodes", "", name), { [DISK]: "ssd" }),
+      kubectl.label(atMs + backMs + 1500, 3, nodeRef(name), { [DISK]: "ssd" }),
     ];
     const faults: Fault[] = [{ kind: "kill", atMs: atMs + 20, target: cast.kubelets[index]!, downMs: backMs }];
     if (watchFault === "lag") faults.push(...watchDelay(cast, atMs - 10, watchFaultMs, "nodes"));
@@ -91,7 +91,7 @@ function closeNode(mode: "cordon" | "taint" | "label", node: string, atMs: numbe
 }
 
 function withDisk(disk: string, node: string, atMs: number): ClusterOperation {
-  return kubectl.label(atMs, 0, objectRef("nodes", "", node), { [DISK]: disk });
+  return kubectl.label(atMs, 0, nodeRef(node), { [DISK]: disk });
 }
 
 function openNode(mode: "cordon" | "taint" | "label", node: string, atMs: number): ClusterOperation {

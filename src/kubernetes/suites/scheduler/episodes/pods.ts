@@ -5,10 +5,10 @@ import type { Fault } from "../../../../engine/simulator/faults.ts";
 import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
 import type { ManifestSpec } from "../../../cluster/scenario/schema.ts";
 import type { Topology } from "../../../cluster/system/process-ids.ts";
-import { drawEpisode, type EpisodeGenerator, episodeStart, kubectl, objectRef } from "../../shared/episode.ts";
+import { drawEpisode, type EpisodeGenerator, episodeStart, kubectl, objectRef, podRef } from "../../shared/episode.ts";
 import { appSelector } from "../../shared/features/scheduling/topology.ts";
 import { IMAGES } from "../../shared/workloads.ts";
-import { manifestOf, type Priority, placedPodPlan, pod, podPlan } from "../workloads.ts";
+import { type Priority, placedPodPlan, pod, podPlan, replicaSetOf } from "../workloads.ts";
 import {
   AT_ATTEMPT,
   applyInSequence,
@@ -107,7 +107,7 @@ export const preemptingPods: EpisodeGenerator = (context) => {
     const list = (name: string, priority: Priority | null, count: number) =>
       Array.from({ length: count }, (_, i) => pod(`${name}-${i + 1}`, { ...pods, cpu, priority, app: name }));
     const filler = { ...pods, patches: [], cpu: drawn.fillerCpu, priority: "low" as const, app: "filler" };
-    const fillers = [manifestOf("ReplicaSet", "filler", nodes * 3, filler), ...fillerBudget(budget)];
+    const fillers = [replicaSetOf("filler", nodes * 3, filler), ...fillerBudget(budget)];
     const workload: ClusterOperation[] = [
       ...(fill ? applyInSequence(fillers, Math.max(0, atMs - 5000)) : []),
       ...applyInSequence(list("major", first, counts[0]), atMs, { everyMs: 20 }),
@@ -154,7 +154,7 @@ export const gatedPods: EpisodeGenerator = (context) =>
     const list = names.map((name) => pod(name, { ...pods, priority, app: "gated", friend: "w1" }, gates));
     const removeGates = (name: string, i: number) =>
       [[last], null].map((schedulingGates, step) =>
-        kubectl.patch(atMs + ungateMs + (i + step - 1) * 150, 3, objectRef("pods", "default", name), {
+        kubectl.patch(atMs + ungateMs + (i + step - 1) * 150, 3, podRef(name), {
           spec: { schedulingGates },
         }),
       );
@@ -187,7 +187,7 @@ export const affinityTargetChurn: EpisodeGenerator = (context) =>
     );
     const wishes = constraint === "hostPort" || constraint === "gpu" ? [constraint] : [];
     const friend = pod("friend", { ...plan, wishes, app: relabelled ? "stranger" : "friend", friend: "w1" });
-    const relabel = kubectl.label(atMs + createMs, 1, objectRef("pods", "default", "friend"), {
+    const relabel = kubectl.label(atMs + createMs, 1, podRef("friend"), {
       app: constraint === "apartInZone" ? "nobody" : "friend",
     });
     const isFirst = constraint !== "together" || relabelled;

@@ -7,7 +7,7 @@ import { weighted } from "../../../../engine/generators/arbitrary.ts";
 import { type Arbitrary, fc } from "../../../../engine/harness/suite/fast-check.ts";
 import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
 import type { ManifestSpec } from "../../../cluster/scenario/schema.ts";
-import { kubectl, objectRef } from "../../shared/episode.ts";
+import { kubectl, podRef } from "../../shared/episode.ts";
 import { DEDICATED, GPU } from "../../shared/features/scheduling/nodes.ts";
 import { csiNode } from "../../shared/features/scheduling/volumes.ts";
 import { overlay } from "../../shared/overlay.ts";
@@ -172,7 +172,7 @@ function operationsOf(trial: Trial, atMs: number): readonly ClusterOperation[] {
       // No kubelet completes the deletion.
       return [podDeleted(occupantOf(name), atMs - 100, { gracePeriodSeconds: 30 }), arrival(), later];
     case "gated": {
-      const ref = objectRef("pods", "default", name);
+      const ref = podRef(name);
       const opening = kubectl.patch(atMs + APART_MS, 3, ref, { spec: { schedulingGates: null } });
       return [arrival({ schedulingGates: [{ name: "example.com/review" }] }), opening, later];
     }

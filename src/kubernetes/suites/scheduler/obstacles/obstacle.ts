@@ -2,7 +2,7 @@ import { type Arbitrary, fc } from "../../../../engine/harness/suite/fast-check.
 import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
 import type { ManifestSpec } from "../../../cluster/scenario/schema.ts";
 import type { WorkloadPatch } from "../../../cluster/scenario/workload-plan.ts";
-import { kubectl, objectRef } from "../../shared/episode.ts";
+import { kubectl, objectRef, podRef } from "../../shared/episode.ts";
 import { IMAGES } from "../../shared/workloads.ts";
 import { created, inPool, POOL } from "../bare-nodes.ts";
 import { podDeleted } from "../episodes/actions.ts";
@@ -104,7 +104,7 @@ export function createObject(object: ManifestSpec): ClusterOperation {
 }
 
 export function relabelPod(name: string, app: string): ClusterOperation {
-  return kubectl.label(0, 3, objectRef("pods", "default", name), { app });
+  return kubectl.label(0, 3, podRef(name), { app });
 }
 
 /** Sets a label of an object without a namespace; null removes it. */

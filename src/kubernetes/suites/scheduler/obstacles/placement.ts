@@ -4,7 +4,7 @@
  */
 import { UNSCHEDULABLE_TAINT } from "../../../../../models/machinery/well-known.ts";
 import { fc } from "../../../../engine/harness/suite/fast-check.ts";
-import { kubectl, objectRef } from "../../shared/episode.ts";
+import { kubectl, nodeRef, podRef } from "../../shared/episode.ts";
 import { DEDICATED } from "../../shared/features/scheduling/nodes.ts";
 import { hostPorts, requestingGpus } from "../../shared/features/scheduling/resources.ts";
 import { appSelector, requiredPods, spreadPods } from "../../shared/features/scheduling/topology.ts";
@@ -61,7 +61,7 @@ const inclusionPolicies = fc.record({ nodeAffinityPolicy: policy, nodeTaintsPoli
 
 function tolerate(key: string): Remedy {
   const tolerations = [...POOL_TOLERATIONS, { key, operator: "Exists" }];
-  return (name) => kubectl.patch(0, 3, objectRef("pods", "default", name), { spec: { tolerations } });
+  return (name) => kubectl.patch(0, 3, podRef(name), { spec: { tolerations } });
 }
 
 const TAINT = { key: DEDICATED, effect: "NoSchedule" } as const;
@@ -72,7 +72,7 @@ export const PLACEMENT_OBSTACLES: ObstacleTable = {
   cordoned: {
     draw: (name) => fc.constant({ wish: onOwnNode(name), objects: [bareNode(name, name, { unschedulable: true })] }),
     remedies: [
-      (name) => kubectl.patch(0, 3, objectRef("nodes", "", name), { spec: { unschedulable: null } }),
+      (name) => kubectl.patch(0, 3, nodeRef(name), { spec: { unschedulable: null } }),
       tolerate(UNSCHEDULABLE_TAINT),
     ],
   },
@@ -160,7 +160,7 @@ export const PLACEMENT_OBSTACLES: ObstacleTable = {
       (name) => createObject(contender(friendOf(name), name, onOwnNode(name))),
       (name) => relabel("nodes", name, ownKey(name), "a"),
       (name) => taintsReplaced(name, [TAINT]),
-      (name) => kubectl.delete(0, 3, objectRef("nodes", "", name)),
+      (name) => kubectl.delete(0, 3, nodeRef(name)),
     ],
   },
 };

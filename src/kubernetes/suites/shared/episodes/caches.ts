@@ -15,18 +15,13 @@ import {
   objectRef,
   workloadRef,
 } from "../episode.ts";
-import { IMAGES, manifestsOf } from "../workloads.ts";
+import { propagation } from "../operations.ts";
+import { IMAGES, manifest, manifestsOf } from "../workloads.ts";
 import { staleApiServer, writesUnseen } from "./watch-delays.ts";
 
 /** Returns faults that cut the client `to` off from the messages of all API servers but one. */
-function cutOtherServers(
-  topology: Topology,
-  server: number,
-  to: string,
-  atMs: number,
-  durationMs: number,
-): readonly Fault[] {
-  return topology.apiServers
+function cutOtherServers(cast: Topology, server: number, to: string, atMs: number, durationMs: number): Fault[] {
+  return cast.apiServers
     .filter((_, i) => i !== server)
     .map((from): Fault => ({ kind: "link", atMs, durationMs, from, to, loss: 1 }));
 }
@@ -116,22 +111,18 @@ export const isolatedAfterRequest: EpisodeGenerator = (context) => {
     const sender = isSet ? `kubeletOf/${pod.namespace}/${pod.name}` : kubelet;
     const process = request.process === "kubelet" ? sender : request.process;
     const on = onSend(process, request.detail, isSet ? 1 : nth);
-    const operation: ClusterOperation = isSet
-      ? kubectl.delete(atMs + 20, 3, pod)
-      : plan.kind === "ReplicaSet"
-        ? kubectl.scale(atMs + 20, 3, workloadRef(plan), 0)
-        : { kind: "rolloutRestart", atMs: atMs + 20, session: 3, ...workloadRef(plan) };
+    const restart: ClusterOperation = { kind: "rolloutRestart", atMs: atMs + 20, session: 3, ...workloadRef(plan) };
+    const change = plan.kind === "ReplicaSet" ? kubectl.scale(atMs + 20, 3, workloadRef(plan), 0) : restart;
     return {
       faults: [{ kind: "partition", atMs, on, side: [process], direction: "in", durationMs }],
-      workload: [operation],
+      workload: [isSet ? kubectl.delete(atMs + 20, 3, pod) : change],
     };
   });
 };
 
 /** An object is deleted a second time during its deletion, with another grace period or propagation. */
-const deletedTwice: EpisodeGenerator = (context) => {
-  const propagation = fc.constantFrom("Background", "Foreground", "Orphan");
-  return drawEpisode({
+const deletedTwice: EpisodeGenerator = (context) =>
+  drawEpisode({
     atMs: episodeStart(context),
     plan: anyWorkload(context, "StatefulSet", "Deployment", "ReplicaSet", "DaemonSet"),
     ordinal: fc.integer({ min: 0, max: 1 }),
@@ -141,27 +132,22 @@ const deletedTwice: EpisodeGenerator = (context) => {
     afterMs: fc.integer({ min: 10, max: 900 }),
     deletesOwner: fc.boolean(),
   }).map(({ atMs, plan, ordinal, first, second, propagations, afterMs, deletesOwner }) => {
-    if (plan.kind === "StatefulSet" && !deletesOwner) {
-      const { namespace, name } = plan;
-      const pod = { kind: "delete", resource: "pods", namespace, name: `${name}-${ordinal}`, wait: false } as const;
-      return {
-        faults: [],
-        workload: [
-          { ...pod, atMs, session: 1, gracePeriodSeconds: first },
-          { ...pod, atMs: atMs + afterMs, session: 2, gracePeriodSeconds: second },
-        ],
-      };
-    }
+    const pod = {
+      kind: "delete",
+      ...objectRef("pods", plan.namespace, `${plan.name}-${ordinal}`),
+      wait: false,
+    } as const;
     const all = { kind: "delete", ...workloadRef(plan) } as const;
-    return {
-      faults: [],
-      workload: [
-        { ...all, atMs, session: 1, propagation: propagations[0], wait: false },
-        { ...all, atMs: atMs + afterMs, session: 2, propagation: propagations[1], wait: false },
-      ],
-    };
+    const ofPod = [
+      { ...pod, atMs, session: 1, gracePeriodSeconds: first },
+      { ...pod, atMs: atMs + afterMs, session: 2, gracePeriodSeconds: second },
+    ];
+    const ofOwner = [
+      { ...all, atMs, session: 1, propagation: propagations[0], wait: false },
+      { ...all, atMs: atMs + afterMs, session: 2, propagation: propagations[1], wait: false },
+    ];
+    return { workload: plan.kind === "StatefulSet" && !deletesOwner ? ofPod : ofOwner };
   });
-};
 
 /** Several ReplicaSets select the same pods without an owner. Exactly one of them must adopt each pod. */
 const competingOwners: EpisodeGenerator = (context) =>
@@ -175,25 +161,19 @@ const competingOwners: EpisodeGenerator = (context) =>
     const labels = { app: "contested" };
     const spec = { terminationGracePeriodSeconds: 1, containers: [{ name: "app", image: IMAGES.v1 }] };
     const numbered = (count: number) => Array.from({ length: count }, (_, i) => i + 1);
-    const pods = numbered(orphans).map((i) => ({
-      apiVersion: "v1",
-      kind: "Pod",
-      metadata: { name: `orphan-${i}`, namespace: "default", labels },
-      spec,
-    }));
-    const sets = numbered(owners).map((i) => ({
-      apiVersion: "apps/v1",
-      kind: "ReplicaSet",
-      metadata: { name: `rival-${i}`, namespace: "default", labels },
-      spec: { replicas: 1, selector: { matchLabels: labels }, template: { metadata: { labels }, spec } },
-    }));
+    const pod = (i: number) => manifest("v1", "Pod", "default", `orphan-${i}`, { metadata: { labels }, spec });
+    const set = (i: number, replicas: number) =>
+      manifest("apps/v1", "ReplicaSet", "default", `rival-${i}`, {
+        metadata: { labels },
+        spec: { replicas, selector: { matchLabels: labels }, template: { metadata: { labels }, spec } },
+      });
     const at = { kind: "apply", manifests: [] } as const;
     const workload: ClusterOperation[] = [
-      { ...at, atMs, session: 1, objects: sets.map((set) => ({ ...set, spec: { ...set.spec, replicas: 0 } })) },
-      ...pods.map((pod, i) => ({ ...at, atMs: atMs + 1500, session: i, objects: [pod] })),
-      ...sets.map((set, i) => ({ ...at, atMs: atMs + 1500, session: i, objects: [set] })),
-      ...sets.map(({ metadata }) =>
-        kubectl.delete(atMs + durationMs, 1, objectRef("replicasets", "default", metadata.name)),
+      { ...at, atMs, session: 1, objects: numbered(owners).map((i) => set(i, 0)) },
+      ...numbered(orphans).map((i) => ({ ...at, atMs: atMs + 1500, session: i - 1, objects: [pod(i)] })),
+      ...numbered(owners).map((i) => ({ ...at, atMs: atMs + 1500, session: i - 1, objects: [set(i, 1)] })),
+      ...numbered(owners).map((i) =>
+        kubectl.delete(atMs + durationMs, 1, objectRef("replicasets", "default", `rival-${i}`)),
       ),
     ];
     const faults: Fault[] =
@@ -211,7 +191,6 @@ const repeatedReplace: EpisodeGenerator = (context) =>
     times: fc.integer({ min: 1, max: 4 }),
     everyMs: fc.constantFrom(50, 400, 2000),
   }).map(({ atMs, plan, replicas, image, times, everyMs }) => ({
-    faults: [],
     workload: Array.from({ length: times }, (_, i): ClusterOperation => {
       const [object] = manifestsOf({ ...plan, image, replicas: replicas + (i % 2) });
       return { kind: "replace", atMs: atMs + i * everyMs, session: 2, object: object! };

@@ -13,7 +13,6 @@ export const allNodesUnreachable: EpisodeGenerator = (context) => {
     direction: fc.constantFrom("both", "both", "in"),
   }).map(({ atMs, durationMs, direction }) => ({
     faults: [{ kind: "partition", atMs, durationMs, side: cast.masters, direction }],
-    workload: [],
   }));
 };
 
@@ -43,7 +42,7 @@ export const nodeAndManagerFail: EpisodeGenerator = (context) => {
       { kind: "crash", atMs, target: node, downMs: durationMs, torn: false },
       { kind: "kill", atMs, on, target: "managerLeader", downMs },
     ];
-    return { faults, workload: [] };
+    return { faults };
   });
 };
 

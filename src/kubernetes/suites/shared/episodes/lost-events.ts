@@ -1,6 +1,5 @@
-import { onSend } from "../../../../engine/generators/episode.ts";
+import { onSend, outage } from "../../../../engine/generators/episode.ts";
 import { fc } from "../../../../engine/harness/suite/fast-check.ts";
-import type { Fault } from "../../../../engine/simulator/faults.ts";
 import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
 import { listOf } from "../draws.ts";
 import {
@@ -9,8 +8,8 @@ import {
   drawEpisode,
   type EpisodeGenerator,
   episodeStart,
+  firstPodOf,
   kubectl,
-  objectRef,
   workloadRef,
 } from "../episode.ts";
 import { IMAGES, manifestsOf } from "../workloads.ts";
@@ -31,7 +30,7 @@ export const eventsLost: EpisodeGenerator = (context) =>
   }).map(({ atMs, plan, lost, afterMs, action }) => {
     const ref = workloadRef(plan);
     const at = atMs + afterMs;
-    const pod = { resource: "pods", namespace: plan.namespace, name: `${plan.name}-*` };
+    const pod = firstPodOf(plan);
     const workload: ClusterOperation[] = [];
     if (plan.kind === "Job" || action === "delete")
       workload.push(kubectl.delete(atMs, 0, pod), kubectl.delete(at, 1, pod));
@@ -57,7 +56,7 @@ export const missedJobEvents: EpisodeGenerator = (context) =>
     // Also deletes pods that have finished. In a long Job, some pods fail while others run.
     if (deletesPods)
       for (const afterMs of [4500, 6500, 9000])
-        workload.push(kubectl.delete(atMs + afterMs, 1, objectRef("pods", plan.namespace, `${name}-*`)));
+        workload.push(kubectl.delete(atMs + afterMs, 1, firstPodOf({ ...plan, name })));
     // Events are lost, or late if `heldMs` is set.
     const faults = lost.flatMap(([resource, nth]) => {
       if (heldMs === 0) return unseenEvent(context, resource, atMs, nth);
@@ -78,17 +77,15 @@ export const servicesChange: EpisodeGenerator = (context) =>
     const { name, namespace } = plan;
     const service = { resource: "services", namespace, name };
     const slices = { resource: "endpointslices", namespace, name: `${name}-*` };
-    const workload: ClusterOperation[] =
-      action === "recreate"
-        ? [kubectl.delete(atMs, 0, service, { wait: true }), kubectl.apply(atMs + 1, 0, manifestsOf(plan))]
-        : action === "deleteSlices"
-          ? [kubectl.delete(atMs, 0, slices)]
-          : [kubectl.patch(atMs, 0, slices, { endpoints: [] })];
-    const faults: readonly Fault[] =
-      faultKind === "none"
-        ? []
-        : faultKind === "manager"
-          ? [{ kind: "kill", atMs: atMs + 2, target: "managerLeader", downMs: 200 }]
-          : unseenEvent(context, "endpointslices", atMs, 1);
-    return { faults, workload };
+    const workloads = {
+      recreate: [kubectl.delete(atMs, 0, service, { wait: true }), kubectl.apply(atMs + 1, 0, manifestsOf(plan))],
+      deleteSlices: [kubectl.delete(atMs, 0, slices)],
+      emptySlices: [kubectl.patch(atMs, 0, slices, { endpoints: [] })],
+    };
+    const faults = {
+      none: [],
+      manager: [outage("kill", { atMs: atMs + 2 }, "managerLeader", 200)],
+      event: unseenEvent(context, "endpointslices", atMs, 1),
+    };
+    return { faults: faults[faultKind], workload: workloads[action] };
   });

@@ -94,7 +94,7 @@ export const staleServer: EpisodeGenerator = (context) => {
     const behind = staleApiServer(cast, server, atMs, durationMs);
     const restart: Fault = { kind: "kill", atMs: atMs + afterMs + 1000, target: client, downMs: 50 };
     const others = cast.apiServers.filter((other) => other !== api);
-    const closed: Fault[] = cut
+    const closed = cut
       ? others.map((to): Fault => ({ kind: "link", atMs, durationMs, from: client, to, loss: 1 }))
       : [];
     return { faults: [...behind, restart, ...closed], workload: changeWorkload(action, plan, atMs + afterMs) };
@@ -105,13 +105,12 @@ type Change = "scale" | "delete" | "recreate" | "setImage";
 
 function changeWorkload(action: Change, plan: WorkloadPlan, atMs: number): ClusterOperation[] {
   const ref = workloadRef(plan);
-  const isJob = plan.kind === "Job";
   switch (action) {
     case "scale":
-      if (isJob) return [];
+      if (plan.kind === "Job") return [];
       return [kubectl.scale(atMs, 2, ref, 0), kubectl.scale(atMs + 1500, 2, ref, plan.replicas)];
     case "setImage":
-      return isJob || plan.kind === "ReplicaSet" ? [] : [kubectl.setImage(atMs, 2, ref, IMAGES.v2)];
+      return plan.kind === "Job" || plan.kind === "ReplicaSet" ? [] : [kubectl.setImage(atMs, 2, ref, IMAGES.v2)];
     case "delete":
       return [kubectl.delete(atMs, 2, ref, { wait: true })];
     case "recreate":
@@ -156,10 +155,7 @@ export const lostResponse: EpisodeGenerator = (context) =>
     const on = onSend("kubectl", "apiCall", nth);
     const workload: ClusterOperation[] = [kubectl.apply(atMs + 10, 0, manifestsOf({ ...plan, replicas }))];
     if (recreate) workload.push(kubectl.apply(atMs + 500, 1, manifestsOf(plan)));
-    return {
-      faults: [{ kind: "partition", atMs, on, side: ["kubectl"], direction: "in", durationMs }],
-      workload,
-    };
+    return { faults: [{ kind: "partition", atMs, on, side: ["kubectl"], direction: "in", durationMs }], workload };
   });
 
 /** Somebody keeps writing an object that its controller has to update, too. */
@@ -176,7 +172,7 @@ export const competingWriter: EpisodeGenerator = (context) =>
     const workload: ClusterOperation[] = [{ kind: "rewrite", atMs, session: 0, ...ref, count, everyMs }];
     const scales = plan.kind !== "DaemonSet" && plan.kind !== "Job";
     if (scales) workload.push(kubectl.scale(atMs + afterMs, 1, ref, replicas));
-    return { faults: [], workload };
+    return { workload };
   });
 
 /** A workload gets an image that never gets ready or does not exist. Then it is rolled back, or gets a good image. */
@@ -202,7 +198,7 @@ export const badRollout: EpisodeGenerator = (context) =>
         { kind: "rolloutPause", atMs: atMs + Math.floor(durationMs / 2), ...at, paused: true },
         { kind: "rolloutPause", atMs: atMs + durationMs + 1000, ...at, paused: false },
       );
-    return { faults: [], workload };
+    return { workload };
   });
 
 /** A namespace with a workload is created and deleted, and sometimes created again. */
@@ -223,13 +219,12 @@ export const namespaceDeleted: EpisodeGenerator = (context) =>
       { ...deletion, atMs: deletedAt, wait: true },
     ];
     if (recreate) workload.push({ ...creation, atMs: deletedAt + 1 });
-    const faults: Fault[] =
-      faultKind === "none"
-        ? []
-        : faultKind === "manager"
-          ? [{ kind: "kill", atMs: deletedAt + 200, target: "managerLeader", downMs: 1000 }]
-          : [{ kind: "clog", atMs: deletedAt - 100, from: "api", to: "managerLeader", durationMs: 3000 }];
-    return { workload, faults };
+    const faults: Record<typeof faultKind, Fault[]> = {
+      none: [],
+      manager: [outage("kill", { atMs: deletedAt + 200 }, "managerLeader", 1000)],
+      watch: [{ kind: "clog", atMs: deletedAt - 100, from: "api", to: "managerLeader", durationMs: 3000 }],
+    };
+    return { workload, faults: faults[faultKind] };
   });
 
 /** The clock of a master jumps, possibly that of the active controller manager. */
@@ -241,7 +236,6 @@ export const masterClockJump: EpisodeGenerator = (context) => {
     byMs: fc.constantFrom(-3_600_000, -5000, 5000, 3_600_000),
     kill: fc.boolean(),
   }).map(({ atMs, target, byMs, kill }) => ({
-    workload: [],
     faults: [
       { kind: "clockJump", atMs, target, byMs },
       ...(kill ? [{ kind: "kill", atMs: atMs + 500, target: "managerLeader", downMs: 2000 } as const] : []),

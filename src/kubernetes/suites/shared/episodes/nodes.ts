@@ -1,3 +1,4 @@
+import { outage } from "../../../../engine/generators/episode.ts";
 import { fc } from "../../../../engine/harness/suite/fast-check.ts";
 import type { Fault } from "../../../../engine/simulator/faults.ts";
 import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
@@ -58,10 +59,7 @@ export const statefulNodePartitioned: EpisodeGenerator = (context) =>
     const kubelet = `kubeletOf/${namespace}/${pod}`;
     const faults: Fault[] = [{ kind: "partition", atMs, durationMs, side: [kubelet], direction }];
     if (restart) faults.push({ kind: "kill", atMs: atMs + Math.floor(durationMs / 2), target: kubelet, downMs: 100 });
-    const workload: ClusterOperation[] = deleted
-      ? [kubectl.delete(atMs + 500, 3, objectRef("pods", namespace, pod))]
-      : [];
-    return { faults, workload };
+    return { faults, workload: deleted ? [kubectl.delete(atMs + 500, 3, objectRef("pods", namespace, pod))] : [] };
   });
 
 /** A node is drained and uncordoned, while another node or a process on a master fails. */
@@ -86,25 +84,16 @@ export const nodeDrain: EpisodeGenerator = (context) =>
         { ...drain, atMs: atMs + faultMs, session: (session + 2) % 4, node: other },
         { ...uncordon, atMs: atMs + durationMs + 1000, session: (session + 3) % 4, node: other },
       );
-    return { workload, faults: faultsDuringDrain(faultKind, other, atMs + faultMs) };
+    const start = { atMs: atMs + faultMs };
+    const faults = {
+      none: [],
+      crash: [outage("crash", start, other, 10_000)],
+      manager: [outage("kill", start, "managerLeader", 5000)],
+      api: [outage("kill", start, "api", 3000)],
+      two: [],
+    };
+    return { workload, faults: faults[faultKind] };
   });
-
-function faultsDuringDrain(
-  faultKind: "none" | "crash" | "manager" | "api" | "two",
-  node: string,
-  atMs: number,
-): Fault[] {
-  switch (faultKind) {
-    case "crash":
-      return [{ kind: "crash", atMs, target: node, downMs: 10_000, torn: false }];
-    case "manager":
-      return [{ kind: "kill", atMs, target: "managerLeader", downMs: 5000 }];
-    case "api":
-      return [{ kind: "kill", atMs, target: "api", downMs: 3000 }];
-    default:
-      return [];
-  }
-}
 
 /** A kubelet or a runtime dies during its work on pods, and soon restarts. */
 export const nodeProcessDies: EpisodeGenerator = (context) => {
@@ -122,7 +111,7 @@ export const nodeProcessDies: EpisodeGenerator = (context) => {
     const faults: Fault[] = [{ kind: "kill", atMs, on, target: "self", downMs }];
     const other = (process === "kubelets" ? cast.runtimes : cast.kubelets)[index]!;
     if (both) faults.push({ kind: "kill", atMs, on, target: other, downMs: downMs + 20 });
-    return { faults, workload: [] };
+    return { faults };
   });
 };
 

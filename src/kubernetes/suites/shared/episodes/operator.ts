@@ -3,18 +3,11 @@ import { onSend, outage } from "../../../../engine/generators/episode.ts";
 import { type Arbitrary, fc } from "../../../../engine/harness/suite/fast-check.ts";
 import type { Fault } from "../../../../engine/simulator/faults.ts";
 import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
-import type { ManifestSpec } from "../../../cluster/scenario/schema.ts";
 import { type ClusterEpisodeContext, type EpisodeGenerator, episodeStart, kubectl, objectRef } from "../episode.ts";
-import { IMAGES } from "../workloads.ts";
+import { IMAGES, storageClass } from "../workloads.ts";
 import { perturbationOf } from "./perturbed-changes.ts";
 
-const STORAGE_CLASS: ManifestSpec = {
-  apiVersion: "storage.k8s.io/v1",
-  kind: "StorageClass",
-  metadata: { name: "disk" },
-  provisioner: "example.com/disk",
-  allowVolumeExpansion: true,
-};
+const STORAGE_CLASS = storageClass("disk", { provisioner: "example.com/disk", allowVolumeExpansion: true });
 
 const DATABASE = objectRef("databases.example.com", "default", "orders");
 const SESSION = 1;
@@ -110,5 +103,5 @@ export const operatedDatabase: EpisodeGenerator = (context) =>
 function create(atMs: number, spec: object): ClusterOperation {
   const metadata = { name: DATABASE.name, namespace: DATABASE.namespace };
   const database = { apiVersion: "example.com/v1", kind: "Database", metadata, spec: { ...spec, storage: "1Gi" } };
-  return { kind: "create", atMs, session: SESSION, objects: [STORAGE_CLASS, database], manifests: [] };
+  return kubectl.create(atMs, SESSION, [STORAGE_CLASS, database]);
 }

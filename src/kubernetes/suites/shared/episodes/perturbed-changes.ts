@@ -15,10 +15,10 @@ import { listOf, mixture, oneIn } from "../draws.ts";
 import { type ClusterEpisode, type ClusterEpisodeContext, EMPTY_EPISODE, episodeStart } from "../episode.ts";
 import { changeArbitrary, type OperationKind } from "../operations.ts";
 import { resourceOf } from "../workloads.ts";
-import { laggingServer } from "./watch-delays.ts";
+import { heldFromServers, heldToServers, laggingServer, serverRestarts } from "./watch-delays.ts";
 
 /** An API client, such as a controller manager, that has work to do because of a change. */
-interface Component {
+export interface Component {
   readonly process: string;
   /** The kinds of write that the component makes, each as verb and resource. */
   readonly writes: readonly string[];
@@ -104,10 +104,10 @@ const PERTURBATIONS = {
   pause: ({ component, write, durationMs }) => [outage("pause", write, component.process, durationMs)],
   /** Delays the component's writes, so that they take effect when they are already obsolete. */
   lateWrites: ({ context, component, start, durationMs }) =>
-    context.cast.apiServers.map((to) => hold(start, durationMs, component.process, to, API_WRITE)),
+    heldToServers(context.cast, component.process, API_WRITE, start, durationMs),
   /** Delays the responses, so that a write succeeds but the component does not learn that in time. */
   lateAnswers: ({ context, component, write, durationMs }) =>
-    context.cast.apiServers.map((from) => hold(write, durationMs, from, component.process, "apiAnswer")),
+    heldFromServers(context.cast, component.process, "apiAnswer", write, durationMs),
   /** Kills an API server while a write is on its way to the store, so that the component cannot know the outcome. */
   serverRestart: ({ atMs, write }) => [outage("kill", { atMs, on: onSend("api", "call", write.on!.nth) }, "self", 100)],
   /** Delays the events of one informer, so that it lags behind the other informers and the component's own writes. */
@@ -118,7 +118,7 @@ const PERTURBATIONS = {
    */
   missedEvents: (site) => [
     ...holdEvents(site, { atMs: site.atMs }),
-    ...site.context.cast.apiServers.map((api) => outage("kill", { atMs: site.atMs + site.durationMs - 50 }, api, 100)),
+    ...serverRestarts(site.context.cast, { atMs: site.atMs + site.durationMs - 50 }, 100),
   ],
   /** The component restarts, and may list from a cache that lacks its last writes. */
   staleRestart: ({ context: { cast, leaseMs }, component, atMs, write, durationMs, node }) => [
@@ -145,13 +145,8 @@ export const PERTURBATION_KINDS = Object.keys(PERTURBATIONS) as readonly Perturb
  */
 const WEIGHTS: Partial<Record<Perturbation, number>> = { staleInformer: 5, restart: 2, lateWrites: 3 };
 
-function hold(start: Trigger, durationMs: number, from: string, to: string, name: string): Fault {
-  return { kind: "clog", ...start, durationMs, from, to, messages: [name] };
-}
-
 function holdEvents({ context, component, durationMs, resource }: Site, start: Trigger): readonly Fault[] {
-  const name = `apiWatchEvents ${resource}`;
-  return context.cast.apiServers.map((from) => hold(start, durationMs, from, component.process, name));
+  return heldFromServers(context.cast, component.process, `apiWatchEvents ${resource}`, start, durationMs);
 }
 
 /**

@@ -12,10 +12,10 @@ import {
   type EpisodeGenerator,
   episodeStart,
   kubectl,
-  objectRef,
+  podRef,
 } from "../episode.ts";
 import { keepsRestarting, type PodShape, podShape } from "../pods/shapes.ts";
-import { IMAGES, manifestsOf } from "../workloads.ts";
+import { IMAGES, manifestsOf, priorityClass } from "../workloads.ts";
 import { killsAtEachStep, midWork, nodeRestart } from "./node-restarts.ts";
 
 /**
@@ -156,16 +156,10 @@ function onOneNode(
 const SESSION = 3;
 
 /** Returns the operations that create a pod directly on `node` at `atMs`, and delete it when the fault phase ends. */
-export function boundPod(
-  { chaosMs }: ClusterEpisodeContext,
-  name: string,
-  node: string,
-  shape: PodShape,
-  atMs: number,
-) {
+export function boundPod(context: ClusterEpisodeContext, name: string, node: string, shape: PodShape, atMs: number) {
   return [
-    kubectl.apply(Math.min(atMs, chaosMs), SESSION, [PRIORITY_CLASS, podOf(name, node, shape)]),
-    kubectl.delete(chaosMs, SESSION, objectRef("pods", "default", name)),
+    kubectl.apply(Math.min(atMs, context.chaosMs), SESSION, [PRIORITY_CLASS, podOf(name, node, shape)]),
+    kubectl.delete(context.chaosMs, SESSION, podRef(name)),
   ];
 }
 
@@ -195,11 +189,9 @@ function podLife(
   createdMs: number,
 ): Arbitrary<readonly ClusterOperation[]> {
   const node = context.cast.nodes[index]!;
-  const ref = objectRef("pods", "default", name);
-  const remove = (atMs: number, gracePeriodSeconds: number) => ({
-    ...kubectl.delete(atMs, SESSION, ref),
-    gracePeriodSeconds,
-  });
+  const ref = podRef(name);
+  const remove = (atMs: number, gracePeriodSeconds: number) =>
+    kubectl.delete(atMs, SESSION, ref, { gracePeriodSeconds });
   return fc
     .record({
       change: fc.constantFrom(
@@ -225,20 +217,10 @@ function podLife(
     .map(({ change, afterMs, on, seconds, gapMs, lifeMs, field }) => {
       const atMs = createdMs + afterMs;
       const when = on === null ? {} : { on };
-      const patchStatus = (status: ManifestSpec) =>
-        ({
-          kind: "patch",
-          atMs,
-          session: SESSION,
-          ...ref,
-          type: "strategic",
-          subresource: "status",
-          patch: { status },
-        }) as const;
       const changes = {
         // The field does not change what the pod does. A new status would hide whether the kubelet has noticed it.
-        none: field === null ? [] : [patchStatus(field)],
-        status: [{ ...patchStatus(OTHER_CONDITION), ...when }],
+        none: field === null ? [] : [kubectl.patchStatus(atMs, SESSION, ref, field)],
+        status: [{ ...kubectl.patchStatus(atMs, SESSION, ref, OTHER_CONDITION), ...when }],
         image: [{ ...kubectl.setImage(atMs, SESSION, ref, IMAGES.v2), ...when }],
         deadline: [kubectl.patch(atMs, SESSION, ref, { spec: { activeDeadlineSeconds: seconds } })],
         delete: [{ ...remove(atMs, seconds - 1), ...when }],
@@ -248,17 +230,12 @@ function podLife(
         succeed: [remove(atMs, seconds), ...boundPod(context, `${name}-next`, node, shape, atMs + gapMs)],
       };
       const names = !keepsRestarting(shape) ? [] : change === "succeed" ? [`${name}-next`] : [name];
-      const ends = names.map((one) => kubectl.delete(createdMs + lifeMs, SESSION, objectRef("pods", "default", one)));
+      const ends = names.map((one) => kubectl.delete(createdMs + lifeMs, SESSION, podRef(one)));
       return [...boundPod(context, name, node, shape, createdMs), ...changes[change], ...ends];
     });
 }
 
-export const PRIORITY_CLASS: ManifestSpec = {
-  apiVersion: "scheduling.k8s.io/v1",
-  kind: "PriorityClass",
-  metadata: { name: PRIORITY },
-  value: 1000,
-};
+export const PRIORITY_CLASS = priorityClass(PRIORITY, { value: 1000 });
 
 export function podOf(name: string, nodeName: string, { metadata, spec }: PodShape): ManifestSpec {
   return {

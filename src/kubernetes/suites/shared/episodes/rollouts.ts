@@ -1,5 +1,4 @@
 import { fc } from "../../../../engine/harness/suite/fast-check.ts";
-import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
 import { listOf } from "../draws.ts";
 import {
   anyWorkload,
@@ -27,7 +26,7 @@ export const rollover: EpisodeGenerator = (context) =>
     const workload = images.map((image, i) => kubectl.setImage(atMs + i * everyMs, 1, ref, image));
     if (replicas !== null && plan.kind !== "DaemonSet")
       workload.push(kubectl.scale(atMs + Math.ceil(everyMs / 2), 2, ref, replicas));
-    return { faults: [], workload };
+    return { workload };
   });
 
 /** A person deletes pods of a StatefulSet during a rollout, with their own grace period or with a short one. */
@@ -38,24 +37,17 @@ export const podsDeletedInUpdate: EpisodeGenerator = (context) =>
     image,
     replicas: fc.integer({ min: 2, max: 4 }),
     deletions: listOf(
-      fc.record({
-        ordinal: fc.integer({ min: 0, max: 3 }),
-        afterMs: fc.integer({ min: 200, max: 12_000 }),
-        now: fc.boolean(),
-      }),
+      fc.record({ ordinal: fc.nat(3), afterMs: fc.integer({ min: 200, max: 12_000 }), now: fc.boolean() }),
       1,
       3,
     ),
   }).map(({ atMs, plan, image, replicas, deletions }) => {
     const ref = workloadRef(plan);
     const updatedAt = atMs + 4000;
-    const workload: ClusterOperation[] = [
-      kubectl.scale(atMs, 1, ref, replicas),
-      kubectl.setImage(updatedAt, 1, ref, image),
-    ];
+    const workload = [kubectl.scale(atMs, 1, ref, replicas), kubectl.setImage(updatedAt, 1, ref, image)];
     for (const { ordinal, afterMs, now } of deletions) {
       const pod = objectRef("pods", plan.namespace, `${plan.name}-${ordinal}`);
-      workload.push({ ...kubectl.delete(updatedAt + afterMs, 2, pod), ...(now ? { gracePeriodSeconds: 1 } : {}) });
+      workload.push(kubectl.delete(updatedAt + afterMs, 2, pod, now ? { gracePeriodSeconds: 1 } : {}));
     }
-    return { faults: [], workload };
+    return { workload };
   });

@@ -5,6 +5,7 @@ import { type Arbitrary, fc } from "../../../../engine/harness/suite/fast-check.
 import type { Fault } from "../../../../engine/simulator/faults.ts";
 import { type EpisodeContext, raftEpisodes } from "../../../../raft-suites/shared/episodes.ts";
 import type { WorkloadPlan } from "../../../cluster/scenario/workload-plan.ts";
+import type { Drawn } from "../draws.ts";
 import {
   anyWorkload,
   type ClusterEpisode,
@@ -63,14 +64,9 @@ export function storeFailovers(electionTimeoutMs: number): EpisodeGenerator {
   };
 }
 
-interface Rollout {
-  readonly image: string;
-  /** How long before the failover's first fault the image changes. */
-  readonly earlierMs: number;
-}
-
-const rollout: Arbitrary<Rollout> = fc.record({
+const rollout = fc.record({
   image: fc.constantFrom(IMAGES.v1, IMAGES.v2, IMAGES.slow),
+  /** How long before the failover's first fault the image changes. */
   earlierMs: fc.constantFrom(5, 20, 200, 1000),
 });
 
@@ -79,7 +75,7 @@ function duringRollout(
   { faults, workload }: Failover,
   startMs: number,
   plan: WorkloadPlan,
-  { image, earlierMs }: Rollout,
+  { image, earlierMs }: Drawn<typeof rollout>,
 ): ClusterEpisode {
   const shiftMs = startMs - Math.min(...faults.map(({ atMs }) => atMs));
   const ref = workloadRef(plan);

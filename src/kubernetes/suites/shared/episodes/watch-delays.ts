@@ -1,4 +1,4 @@
-import type { Trigger } from "../../../../engine/generators/episode.ts";
+import { outage, type Trigger } from "../../../../engine/generators/episode.ts";
 import { fc } from "../../../../engine/harness/suite/fast-check.ts";
 import type { Fault } from "../../../../engine/simulator/faults.ts";
 import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
@@ -7,15 +7,24 @@ import type { Topology } from "../../../cluster/system/process-ids.ts";
 import { anyWorkload, drawEpisode, type EpisodeGenerator, episodeStart, kubectl, workloadRef } from "../episode.ts";
 import { IMAGES, manifestsOf } from "../workloads.ts";
 
+/** Returns faults that delay one kind of message from the API servers to a client. */
+export function heldFromServers(cast: Topology, to: string, message: string, start: Trigger, durationMs: number) {
+  return cast.apiServers.map((from): Fault => ({ kind: "clog", ...start, durationMs, from, to, messages: [message] }));
+}
+
+/** Returns faults that delay one kind of message from a client to the API servers. */
+export function heldToServers(cast: Topology, from: string, message: string, start: Trigger, durationMs: number) {
+  return cast.apiServers.map((to): Fault => ({ kind: "clog", ...start, durationMs, from, to, messages: [message] }));
+}
+
 /** The active controller manager gets the watch events of one resource late. Its requests are not delayed. */
-export function delayedWatchEvents(
-  { apiServers }: Topology,
-  resource: string,
-  start: Trigger,
-  durationMs: number,
-): readonly Fault[] {
-  const messages = [`apiWatchEvents ${resource}`];
-  return apiServers.map((from): Fault => ({ kind: "clog", ...start, durationMs, from, to: "managerLeader", messages }));
+export function delayedWatchEvents(cast: Topology, resource: string, start: Trigger, durationMs: number) {
+  return heldFromServers(cast, "managerLeader", `apiWatchEvents ${resource}`, start, durationMs);
+}
+
+/** All API servers restart, and lose the history of their watch caches. */
+export function serverRestarts({ apiServers }: Topology, start: Trigger, downMs: number) {
+  return apiServers.map((api) => outage("kill", start, api, downMs));
 }
 
 /** An API server gets no watch events from the store, but still answers calls. */
@@ -28,13 +37,13 @@ export function laggingServer({ members }: Topology, to: string, start: Trigger,
  * on its host.
  */
 export function staleApiServer(
-  topology: Topology,
+  cast: Topology,
   server: number,
   atMs: number,
   durationMs: number,
   membersMin = 1,
-): readonly Fault[] {
-  const { members, memberHosts, masters, apiServers } = topology;
+): Fault[] {
+  const { members, memberHosts, masters, apiServers } = cast;
   const local = members[server];
   if (memberHosts[server] === masters[server] && local !== undefined && members.length >= membersMin)
     return [{ kind: "partition", atMs, durationMs, side: [local], direction: "in" }];

@@ -1,12 +1,13 @@
 import { weighted } from "../../../../engine/generators/arbitrary.ts";
 import { onSend } from "../../../../engine/generators/episode.ts";
 import { type Arbitrary, fc } from "../../../../engine/harness/suite/fast-check.ts";
-import type { Fault } from "../../../../engine/simulator/faults.ts";
+import { sumBy } from "../../../../engine/simulator/collections.ts";
 import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
 import type { WorkloadKind } from "../../../cluster/scenario/workload-plan.ts";
 import { listOf, oneIn } from "../draws.ts";
-import { anyOf, episodeStart, kubectl, objectRef, session, workloadRef } from "../episode.ts";
-import { IMAGES, manifestsOf } from "../workloads.ts";
+import { anyOf, episodeStart, kubectl, podRef, session, workloadRef } from "../episode.ts";
+import { heldToServers } from "../episodes/watch-delays.ts";
+import { IMAGES, manifest, manifestsOf } from "../workloads.ts";
 import { boundaryValues } from "./admission/bounds.ts";
 import { dryRuns } from "./admission/dry-runs.ts";
 import { listsDuringWrites } from "./admission/lists.ts";
@@ -15,7 +16,6 @@ import {
   changingQuota,
   DEFAULT_PRIORITY_CLASS,
   defaultPriorityClass,
-  namespaced,
   quotaScope,
   someAmounts,
 } from "./admission/policies.ts";
@@ -29,10 +29,7 @@ import { SECURITY_FEATURES } from "./security.ts";
  * Returns pod limits for a quota: several close to the initial number of pods of all workloads, and one far above it.
  */
 function nearAllPods({ plans, cast }: FeatureContext): readonly number[] {
-  const pods = plans.reduce(
-    (sum, { kind, replicas }) => sum + (kind === "DaemonSet" ? cast.nodes.length : replicas),
-    0,
-  );
+  const pods = sumBy(plans, ({ kind, replicas }) => (kind === "DaemonSet" ? cast.nodes.length : replicas));
   return [pods - 1, pods, pods + 1, pods + 2, pods + 20];
 }
 
@@ -50,14 +47,18 @@ function repeatedDeletions(context: FeatureContext): Arbitrary<ClusterPart> {
   const containers = [
     { name: "main", image: IMAGES.stubborn, resources: { requests: { cpu: "10m", memory: "16Mi" } } },
   ];
-  const pod = namespaced("Pod", "default", "lingering", { spec: { containers, terminationGracePeriodSeconds: 3 } });
+  const pod = manifest("v1", "Pod", "default", "lingering", { spec: { containers, terminationGracePeriodSeconds: 3 } });
   return fc.tuple(episodeStart(context), listOf(deletion, 4, 6)).map(([atMs, deletions]) => ({
     workload: [
       kubectl.apply(Math.max(0, atMs - 2000), 0, [pod]),
-      ...deletions.map(({ afterMs, by, seconds }) => ({
-        ...kubectl.delete(atMs + afterMs, by, objectRef("pods", "default", "lingering")),
-        ...(seconds !== undefined && { gracePeriodSeconds: seconds }),
-      })),
+      ...deletions.map(({ afterMs, by, seconds }) =>
+        kubectl.delete(
+          atMs + afterMs,
+          by,
+          podRef("lingering"),
+          seconds === undefined ? {} : { gracePeriodSeconds: seconds },
+        ),
+      ),
     ],
   }));
 }
@@ -66,18 +67,9 @@ function repeatedDeletions(context: FeatureContext): Arbitrary<ClusterPart> {
 function rivalOwners(context: FeatureContext): Arbitrary<ClusterPart> {
   const labels = { app: "contested" };
   const spec = { terminationGracePeriodSeconds: 1, containers: [{ name: "main", image: IMAGES.v1 }] };
-  const rival = (name: string) => ({
-    apiVersion: "apps/v1",
-    kind: "ReplicaSet",
-    metadata: { name, namespace: "default" },
-    spec: { replicas: 0, selector: { matchLabels: labels }, template: { metadata: { labels }, spec } },
-  });
-  const orphan = (i: number) => ({
-    apiVersion: "v1",
-    kind: "Pod",
-    metadata: { name: `contested-${i}`, namespace: "default", labels },
-    spec,
-  });
+  const idle = { replicas: 0, selector: { matchLabels: labels }, template: { metadata: { labels }, spec } };
+  const rival = (name: string) => manifest("apps/v1", "ReplicaSet", "default", name, { spec: idle });
+  const orphan = (i: number) => manifest("v1", "Pod", "default", `contested-${i}`, { metadata: { labels }, spec });
   return listOf(fc.tuple(episodeStart(context, 0), session), 1, 4).map((times) => ({
     objects: [rival("rival-1"), rival("rival-2")],
     workload: times.map(([atMs, by], i) => kubectl.apply(atMs, by, [orphan(i)])),
@@ -87,9 +79,9 @@ function rivalOwners(context: FeatureContext): Arbitrary<ClusterPart> {
 /** Returns faults that delay a leader's requests of one kind, starting with the first such request after `atMs`. */
 function late(context: FeatureContext, process: string, request: string, atMs: number, durationMs: number) {
   const name = `apiCall ${request}`;
-  const start = { atMs, on: onSend(process, name, 1, "before") };
-  const hold = (to: string): Fault => ({ kind: "clog", ...start, durationMs, from: "self", to, messages: [name] });
-  return { faults: context.cast.apiServers.map(hold) };
+  return {
+    faults: heldToServers(context.cast, "self", name, { atMs, on: onSend(process, name, 1, "before") }, durationMs),
+  };
 }
 
 /** Bindings take longer than the scheduler waits, so that it binds the same pods again. */
@@ -172,7 +164,7 @@ export const ADMISSION_FEATURES: FeatureTable = {
           { min: { cpu: "100m" } },
         )
         .map((item) =>
-          namespaced("LimitRange", "default", "team", { spec: { limits: [{ type: "Container", ...item }] } }),
+          manifest("v1", "LimitRange", "default", "team", { spec: { limits: [{ type: "Container", ...item }] } }),
         );
       return changingPolicy(context, "limitranges", ranges);
     },

@@ -2,9 +2,9 @@
 
 import { type Arbitrary, fc } from "../../../../engine/harness/suite/fast-check.ts";
 import type { ManifestSpec } from "../../../cluster/scenario/schema.ts";
-import { episodeStart, kubectl, objectRef } from "../episode.ts";
+import { episodeStart, objectRef } from "../episode.ts";
 import type { ClusterPart, FeatureContext } from "./feature.ts";
-import { type Action, sequence } from "./lifecycle/actions.ts";
+import { applying, HOLD, patching, sequence } from "./lifecycle/actions.ts";
 import { definitionOf } from "./lifecycle/definitions.ts";
 
 const SESSION = 2;
@@ -26,14 +26,10 @@ function lock(name: string, finalizers: readonly string[]): ManifestSpec {
 
 const ABSENT_OWNER = { apiVersion: "v1", kind: "Namespace", name: "absent", uid: "absent-namespace" };
 
-const addRival: Action = (atMs) => [kubectl.apply(atMs, SESSION, [rival("Latch")])];
-const abandon: Action = (atMs) => [
-  kubectl.patch(atMs, SESSION, FIRST, { metadata: { ownerReferences: [ABSENT_OWNER] } }),
-];
-const rename: Action = (atMs) => [kubectl.patch(atMs, SESSION, FIRST, { spec: { names: { shortNames: ["lck"] } } })];
-const release: Action = (atMs) => [
-  kubectl.patch(atMs, SESSION, objectRef("locks.example.com", "default", "held"), { metadata: { finalizers: null } }),
-];
+const addRival = applying(rival("Latch"));
+const abandon = patching(FIRST, { metadata: { ownerReferences: [ABSENT_OWNER] } });
+const rename = patching(FIRST, { spec: { names: { shortNames: ["lck"] } } });
+const release = patching(objectRef("locks.example.com", "default", "held"), { metadata: { finalizers: null } });
 
 /**
  * A CustomResourceDefinition waits for a name that another one holds. The holder is then renamed, or deleted by the
@@ -42,9 +38,6 @@ const release: Action = (atMs) => [
 export function competingDefinitions(context: FeatureContext): Arbitrary<ClusterPart> {
   return fc
     .tuple(episodeStart(context, 12_000), fc.constantFrom([abandon, release], [abandon, release], [rename, abandon]))
-    .chain(([atMs, actions]) => sequence(atMs, [addRival, ...actions]))
-    .map((workload) => ({
-      objects: [rival("Lock"), lock("free", []), lock("held", ["example.com/hold"])],
-      workload,
-    }));
+    .chain(([atMs, actions]) => sequence(atMs, SESSION, [addRival, ...actions]))
+    .map((workload) => ({ objects: [rival("Lock"), lock("free", []), lock("held", [HOLD])], workload }));
 }

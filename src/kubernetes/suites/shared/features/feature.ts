@@ -1,4 +1,5 @@
-import type { Arbitrary } from "../../../../engine/harness/suite/fast-check.ts";
+import { type Arbitrary, fc } from "../../../../engine/harness/suite/fast-check.ts";
+import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
 import type { ClusterSpec, ManifestSpec } from "../../../cluster/scenario/schema.ts";
 import type { WorkloadKind, WorkloadPatch, WorkloadPlan } from "../../../cluster/scenario/workload-plan.ts";
 import type { ClusterEpisode, ClusterEpisodeContext } from "../episode.ts";
@@ -15,6 +16,9 @@ export interface ClusterPart extends Partial<ClusterEpisode> {
   /** A part of the scenario's `system`, such as `config`, `images` or `nodeOverrides`; see `overlay`. */
   readonly system?: Readonly<Record<string, unknown>>;
 }
+
+/** An operation without its time and session. */
+export type Command<One = ClusterOperation> = One extends unknown ? Omit<One, "atMs" | "session"> : never;
 
 interface FeatureOptions {
   /**
@@ -60,4 +64,25 @@ export const SERVING_KINDS = ["Deployment", "ReplicaSet", "StatefulSet", "Daemon
  */
 export function controllerSettings(controllers: Readonly<Record<string, object>>) {
   return { config: { controllers } };
+}
+
+/** Generates a patch that sets one field of a workload, of its Job, of its pods or of their main container. */
+export function setting(part: "spec" | "job" | "pod" | "container", field: string, ...values: readonly unknown[]) {
+  return fc.constantFrom(...values).map((value): WorkloadPatch => ({ [part]: { [field]: value } }));
+}
+
+/** Merges what several generators add to a run. All parts that have `system` settings must have the same ones. */
+export function joinParts(parts: readonly (ClusterPart | null)[]) {
+  const system = parts.find((part) => part?.system !== undefined)?.system;
+  return {
+    objects: parts.flatMap((part) => part?.objects ?? []),
+    faults: parts.flatMap((part) => part?.faults ?? []),
+    workload: parts.flatMap((part) => part?.workload ?? []),
+    ...(system && { system }),
+  };
+}
+
+/** Generates all these parts, merged by {@link joinParts}. */
+export function joined(parts: readonly Arbitrary<ClusterPart | null>[]) {
+  return fc.tuple(...parts).map(joinParts);
 }

@@ -3,9 +3,8 @@ import { fc } from "../../../../engine/harness/suite/fast-check.ts";
 import type { ManifestSpec } from "../../../cluster/scenario/schema.ts";
 import { WORKLOAD_KINDS } from "../../../cluster/scenario/workload-plan.ts";
 import { listOf } from "../draws.ts";
-import { episodeStart, kubectl, objectRef, session, workloadRef } from "../episode.ts";
-import { overlay } from "../overlay.ts";
-import { IMAGES, namespaceManifest } from "../workloads.ts";
+import { episodeStart, firstPodOf, kubectl, objectRef, session, workloadRef } from "../episode.ts";
+import { IMAGES, manifest, namespaceManifest } from "../workloads.ts";
 import { type ClusterFeature, type FeatureTable, SERVING_KINDS, type WorkloadFeature } from "./feature.ts";
 import { NODE_PLACEMENTS, nodeChange, nodePlans } from "./scheduling/nodes.ts";
 import type { Placement, PlacementTable } from "./scheduling/placement.ts";
@@ -58,11 +57,10 @@ const schedulingGates: WorkloadFeature = {
   forWorkload: (plan, context) =>
     fc.tuple(episodeStart(context), fc.integer({ min: 0, max: 4000 }), session).map(([atMs, laterMs, session]) => {
       const ungated = { spec: { schedulingGates: null } };
-      const pod = objectRef("pods", plan.namespace, `${plan.name}-*`);
       return {
         pod: { schedulingGates: [{ name: "example.com/quota" }] },
         workload: [
-          kubectl.patch(atMs, session, pod, ungated),
+          kubectl.patch(atMs, session, firstPodOf(plan), ungated),
           kubectl.patch(atMs + laterMs, session, workloadRef(plan), { spec: { template: ungated } }),
         ],
       };
@@ -83,7 +81,7 @@ const otherNamespace: ClusterFeature = {
       atMs: episodeStart(context, 0, 0),
       staysMs: fc.constantFrom(null, 2000, 8000),
     });
-    const namespace = overlay(namespaceManifest(OTHER_NAMESPACE), { metadata: { labels: { [TEAM]: "a" } } });
+    const namespace = namespaceManifest(OTHER_NAMESPACE, { metadata: { labels: { [TEAM]: "a" } } });
     return listOf(neighbour, 1, 3).map((list) => ({
       objects: [namespace],
       workload: list.flatMap(({ app, avoids, atMs, staysMs }, i) => {
@@ -97,23 +95,12 @@ const otherNamespace: ClusterFeature = {
 };
 
 function neighbourPod(name: string, app: string, avoids: object | null): ManifestSpec {
-  return {
-    apiVersion: "v1",
-    kind: "Pod",
-    metadata: { name, namespace: OTHER_NAMESPACE, labels: { app } },
-    spec: {
-      containers: [{ name: "main", image: IMAGES.v1 }],
-      terminationGracePeriodSeconds: 1,
-      ...(avoids !== null && requiredPods("podAntiAffinity", [avoids]).pod),
-    },
-  };
+  const affinity = avoids !== null && requiredPods("podAntiAffinity", [avoids]).pod;
+  const spec = { containers: [{ name: "main", image: IMAGES.v1 }], terminationGracePeriodSeconds: 1, ...affinity };
+  return manifest("v1", "Pod", OTHER_NAMESPACE, name, { metadata: { labels: { app } }, spec });
 }
 
-const BLOCKING_FEATURES: FeatureTable = {
-  ...CLAIM_FEATURES,
-  schedulingGates,
-  otherNamespace,
-};
+const BLOCKING_FEATURES: FeatureTable = { ...CLAIM_FEATURES, schedulingGates, otherNamespace };
 
 /** Features that decide where pods run. */
 export const SCHEDULING_FEATURES: FeatureTable = {

@@ -10,10 +10,9 @@ import type { ManifestSpec } from "../../../cluster/scenario/schema.ts";
 import { listOf } from "../draws.ts";
 import { kubectl, objectRef } from "../episode.ts";
 import { overlay } from "../overlay.ts";
-import { IMAGES } from "../workloads.ts";
-import { namespaced } from "./admission/policies.ts";
+import { IMAGES, manifest, namespaceManifest } from "../workloads.ts";
 import { type ClusterPart, controllerSettings, type FeatureContext, type FeatureTable } from "./feature.ts";
-import { type Action, timeline } from "./lifecycle/actions.ts";
+import { type Action, applying, deleting, timeline } from "./lifecycle/actions.ts";
 
 const SESSION = 2;
 
@@ -35,28 +34,23 @@ function aggregatedRoles(context: FeatureContext): Arbitrary<ClusterPart> {
       fc.constantFrom("get", "list"),
     )
     .map(([name, into, verb]): Action => {
-      if (into === null) return (atMs) => [kubectl.delete(atMs, SESSION, objectRef(CLUSTER_ROLES, "", name))];
-      const rules = [{ verbs: [verb], apiGroups: [""], resources: ["pods"] }];
-      return (atMs) => [kubectl.apply(atMs, SESSION, [clusterRole(name, into, { rules })])];
+      if (into === null) return deleting(objectRef(CLUSTER_ROLES, "", name));
+      return applying(clusterRole(name, into, { rules: [{ verbs: [verb], apiGroups: [""], resources: ["pods"] }] }));
     });
   const objects = [aggregate("admins", "none"), aggregate("readers", "admins")];
   const system = controllerSettings({ "clusterrole-aggregation": {} });
-  return timeline(context, action, 6).map((workload) => ({ objects, system, workload }));
+  return timeline(context, SESSION, action, 6).map((workload) => ({ objects, system, workload }));
 }
 
 /** An account and the Secret for its token are created and deleted in any order. */
 function tokenSecrets(context: FeatureContext): Arbitrary<ClusterPart> {
-  const account = namespaced("ServiceAccount", "default", "robot", {});
-  const secret = overlay(namespaced("Secret", "default", "robot-token", { type: TOKEN_SECRET_TYPE }), {
-    metadata: { annotations: { [ACCOUNT_NAME_ANNOTATION]: "robot" } },
-  });
-  const action = fc.constantFrom<Action[]>(
-    (atMs) => [kubectl.apply(atMs, SESSION, [account, secret])],
-    (atMs) => [kubectl.apply(atMs, SESSION, [secret])],
-    (atMs) => [kubectl.delete(atMs, SESSION, objectRef("serviceaccounts", "default", "robot"))],
-  );
+  const account = manifest("v1", "ServiceAccount", "default", "robot");
+  const metadata = { annotations: { [ACCOUNT_NAME_ANNOTATION]: "robot" } };
+  const secret = manifest("v1", "Secret", "default", "robot-token", { metadata, type: TOKEN_SECRET_TYPE });
+  const removal = deleting(objectRef("serviceaccounts", "default", "robot"));
+  const action = fc.constantFrom(applying(account, secret), applying(secret), removal);
   const system = controllerSettings({ "serviceaccount-token": {} });
-  return timeline(context, action, 4).map((workload) => ({ objects: [account, secret], system, workload }));
+  return timeline(context, SESSION, action, 4).map((workload) => ({ objects: [account, secret], system, workload }));
 }
 
 const GUARDED = "guarded";
@@ -103,20 +97,16 @@ const ONLY_POD_SECURITY = ["ServiceAccountToken", "RuntimeClass", "PersistentVol
 function podSecurity(context: FeatureContext): Arbitrary<ClusterPart> {
   const labels = fc.constantFrom("baseline", "restricted").map((level) => ({ [POD_SECURITY_ENFORCE_LABEL]: level }));
   const specs = listOf(fc.subarray([...SPEC_CHANGES], { maxLength: 2 }), 3);
-  const action = fc.tuple(labels, specs).map(
-    ([values, drawn]): Action =>
-      (atMs) => [
-        kubectl.label(atMs, SESSION, objectRef("namespaces", "", GUARDED), values),
-        ...drawn.map((changes, i) => {
-          const spec = changes.reduce(overlay, RESTRICTED_SPEC);
-          const objects = [namespaced("Pod", GUARDED, `pod-${atMs}-${i}`, { spec })];
-          return { kind: "create", atMs, session: SESSION, objects, manifests: [] } as const;
-        }),
-      ],
-  );
-  const objects = [{ apiVersion: "v1", kind: "Namespace", metadata: { name: GUARDED } }];
+  const action: Arbitrary<Action> = fc.tuple(labels, specs).map(([values, drawn]) => (atMs) => [
+    kubectl.label(atMs, SESSION, objectRef("namespaces", "", GUARDED), values),
+    ...drawn.map((changes, i) => {
+      const spec = changes.reduce(overlay, RESTRICTED_SPEC);
+      return kubectl.create(atMs, SESSION, [manifest("v1", "Pod", GUARDED, `pod-${atMs}-${i}`, { spec })]);
+    }),
+  ]);
+  const objects = [namespaceManifest(GUARDED)];
   const system = { config: { apiServer: { disableAdmissionPlugins: ONLY_POD_SECURITY } } };
-  return timeline(context, action, 3).map((workload) => ({ objects, system, workload }));
+  return timeline(context, SESSION, action, 3).map((workload) => ({ objects, system, workload }));
 }
 
 export const SECURITY_FEATURES: FeatureTable = {

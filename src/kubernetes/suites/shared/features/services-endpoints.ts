@@ -2,10 +2,9 @@
 import { LEADER_ANNOTATION, SKIP_MIRROR_LABEL } from "../../../../../models/machinery/well-known.ts";
 import { weighted } from "../../../../engine/generators/arbitrary.ts";
 import { type Arbitrary, fc } from "../../../../engine/harness/suite/fast-check.ts";
-import type { ManifestSpec } from "../../../cluster/scenario/schema.ts";
 import { kubectl, objectRef } from "../episode.ts";
 import { type ClusterPart, controllerSettings, type FeatureContext } from "./feature.ts";
-import { type Action, hold, release, timeline } from "./lifecycle/actions.ts";
+import { type Action, applying, deleting, hold, labelling, patching, release, timeline } from "./lifecycle/actions.ts";
 import { OTHER_CONTENTS } from "./lifecycle/namespaces.ts";
 
 const SESSION = 2;
@@ -38,12 +37,7 @@ export const subsets = fc.oneof(
   fc.tuple(subset(fc.constant([WEB])), subset(fc.constant([DNS]))),
 );
 
-const endpointsWith = (subsets: readonly object[]): ManifestSpec => ({
-  apiVersion: "v1",
-  kind: "Endpoints",
-  metadata,
-  subsets,
-});
+const endpointsWith = (subsets: readonly object[]) => ({ apiVersion: "v1", kind: "Endpoints", metadata, subsets });
 
 /**
  * Generates a change of the labels and annotations of an Endpoints object. They are copied to the mirrored slices,
@@ -57,27 +51,21 @@ export const metadataChange = fc.record({
   annotations: fc.record({ note: fc.constantFrom("a", null), [LEADER_ANNOTATION]: weighted([5, null], [1, "{}"]) }),
 });
 
-const written = subsets.map(
-  (drawn): Action =>
-    (atMs) => [kubectl.apply(atMs, SESSION, [SERVICE, endpointsWith(drawn)])],
-);
+const written = subsets.map((drawn) => applying(SERVICE, endpointsWith(drawn)));
 
-const action: Arbitrary<Action> = fc.oneof(
+const action = fc.oneof(
   written,
   written,
-  metadataChange.map(
-    (change): Action =>
-      (atMs) => [kubectl.patch(atMs, SESSION, ENDPOINTS, { metadata: change })],
+  metadataChange.map((change) => patching(ENDPOINTS, { metadata: change })),
+  fc.constantFrom(
+    deleting(SLICE),
+    deleting(SLICE),
+    patching(SLICE, { endpoints: [] }),
+    labelling(SLICE, { tier: "edited" }),
   ),
   fc.constantFrom<Action>(
-    (atMs) => [kubectl.delete(atMs, SESSION, SLICE)],
-    (atMs) => [kubectl.delete(atMs, SESSION, SLICE)],
-    (atMs) => [kubectl.patch(atMs, SESSION, SLICE, { endpoints: [] })],
-    (atMs) => [kubectl.label(atMs, SESSION, SLICE, { tier: "edited" })],
-  ),
-  fc.constantFrom<Action>(
-    (atMs) => [kubectl.delete(atMs, SESSION, ENDPOINTS)],
-    (atMs) => [kubectl.delete(atMs, SESSION, { ...ENDPOINTS, resource: "services" })],
+    deleting(ENDPOINTS),
+    deleting({ ...ENDPOINTS, resource: "services" }),
     // Endpoints that are being deleted get no new slice.
     (atMs) => [
       hold(atMs, SESSION, ENDPOINTS),
@@ -97,7 +85,7 @@ export function mirroredEndpoints(context: FeatureContext): Arbitrary<ClusterPar
     addressesMax: fc.constantFrom(1, 2, 1000, 1000),
     updatesBatchUs: fc.constantFrom(0, 0, 300_000),
   });
-  return fc.tuple(subsets, settings, timeline(context, action, 8)).map(([first, endpoints, workload]) => ({
+  return fc.tuple(subsets, settings, timeline(context, SESSION, action, 8)).map(([first, endpoints, workload]) => ({
     objects: [SERVICE, endpointsWith(first)],
     system: controllerSettings({ endpoints, "endpointslice-mirroring": {}, namespace: OTHER_CONTENTS }),
     workload,

@@ -4,10 +4,10 @@ import type { Fault } from "../../../../engine/simulator/faults.ts";
 import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
 import type { WorkloadPlan } from "../../../cluster/scenario/workload-plan.ts";
 import { listOf } from "../draws.ts";
-import { episodeStart, kubectl, objectRef } from "../episode.ts";
+import { episodeStart, firstPodOf, kubectl, type ObjectRef, objectRef } from "../episode.ts";
 import { overlay } from "../overlay.ts";
 import { IMAGES } from "../workloads.ts";
-import { controllerSettings, type FeatureContext, type FeatureTable, SERVING_KINDS } from "./feature.ts";
+import { controllerSettings, type FeatureContext, type FeatureTable, joinParts, SERVING_KINDS } from "./feature.ts";
 import { mirroredEndpoints } from "./services-endpoints.ts";
 
 const SINGLE_STACK = { ipFamilies: ["IPv4"], ipFamilyPolicy: "SingleStack" };
@@ -44,11 +44,16 @@ const ENDPOINT_SPECS: readonly object[] = [
   { ports: [{ name: "web", port: 80, appProtocol: "http" }] },
 ];
 
-/**
- * Changes that a Service's EndpointSlices must follow. Each has a first step at one time, and a second step a while
- * later.
- */
-const SERVICE_CHANGES = {
+/** A change of a Service, with a first step at one time, and a second step a while later. */
+type Change = (
+  at: readonly [number, number],
+  service: ObjectRef,
+  plan: WorkloadPlan,
+  spec: object,
+) => ClusterOperation[];
+
+/** Changes that a Service's EndpointSlices must follow. */
+const SERVICE_CHANGES: Readonly<Record<string, Change>> = {
   spec: (at, service, _plan, spec) => [
     kubectl.patch(at[0], 0, service, { spec }),
     kubectl.label(at[1], 0, service, { changed: "yes" }),
@@ -56,11 +61,9 @@ const SERVICE_CHANGES = {
   selector: (at, service, { name }) =>
     ["nobody", name].map((app, i) => kubectl.patch(at[i]!, 0, service, { spec: { selector: { app } } })),
   /** Changes a pod label that only the Service selects by, so that the pod keeps its owner. */
-  podLabel: (at, service, { name, namespace }) => [
+  podLabel: (at, service, plan) => [
     kubectl.patch(at[0], 0, service, { spec: { selector: { serves: "yes" } } }),
-    ...["yes", "no"].map((serves, i) =>
-      kubectl.label(at[i]!, 0, objectRef("pods", namespace, `${name}-*`), { serves }),
-    ),
+    ...["yes", "no"].map((serves, i) => kubectl.label(at[i]!, 0, firstPodOf(plan), { serves })),
   ],
   recreated: (at, service, plan) => [
     kubectl.delete(at[0], 0, service, { wait: true }),
@@ -73,15 +76,7 @@ const SERVICE_CHANGES = {
       endpoints: [{ addresses: ["192.0.2.1"] }],
     }),
   ],
-} as const satisfies Record<
-  string,
-  (
-    at: readonly [number, number],
-    service: ReturnType<typeof objectRef>,
-    plan: WorkloadPlan,
-    spec: object,
-  ) => readonly ClusterOperation[]
->;
+};
 
 /**
  * Generates one change of a Service. In half of the cases, the controller manager sees its EndpointSlices late
@@ -140,11 +135,9 @@ export const SERVICE_FEATURES: FeatureTable = {
     forWorkload(plan, context) {
       const name = `changing-${plan.name}`;
       const changes = listOf(serviceChange(name, plan, context), 3);
-      return fc.tuple(fc.constantFrom({}, ...ENDPOINT_SPECS), changes).map(([spec, drawn]) => ({
-        objects: [serviceOf(plan, name, spec)],
-        workload: drawn.flatMap(({ workload }) => workload),
-        faults: drawn.flatMap(({ faults }) => faults),
-      }));
+      return fc
+        .tuple(fc.constantFrom({}, ...ENDPOINT_SPECS), changes)
+        .map(([spec, drawn]) => joinParts([{ objects: [serviceOf(plan, name, spec)] }, ...drawn]));
     },
   },
   mirroredEndpoints: { forCluster: mirroredEndpoints },

@@ -9,7 +9,15 @@ import type { ClusterEpisode } from "../episode.ts";
 import type { WorkloadStep } from "../episodes/perturbed-changes.ts";
 import { overlay } from "../overlay.ts";
 import { manifestsOf } from "../workloads.ts";
-import type { ClusterFeature, ClusterPart, Feature, FeatureContext, FeatureTable, WorkloadFeature } from "./feature.ts";
+import {
+  type ClusterFeature,
+  type ClusterPart,
+  type Feature,
+  type FeatureContext,
+  type FeatureTable,
+  joinParts,
+  type WorkloadFeature,
+} from "./feature.ts";
 
 /**
  * The result of drawing a run's optional variations (features): the cluster and the workloads with those variations
@@ -113,12 +121,9 @@ function drawParts<F extends Feature, Part>(
   candidates: readonly Candidate<F>[],
   draw: (feature: F) => Arbitrary<Part> | null,
 ): Arbitrary<readonly Part[]> {
-  return subsetOf(candidates, ({ chance }) => chance).chain((drawn) =>
-    drawCompatible(
-      drawn.map(({ feature }) => feature),
-      draw,
-    ),
-  );
+  return subsetOf(candidates, ({ chance }) => chance)
+    .map((drawn) => drawn.map(({ feature }) => feature))
+    .chain((features) => drawCompatible(features, draw));
 }
 
 /** Generates a subset of the values, including each with its own probability. */
@@ -154,21 +159,14 @@ function patchOf({ objects: _o, system: _s, faults: _f, workload: _w, ...patch }
 }
 
 function assemble(base: ClusterSpec, plans: readonly WorkloadPlan[], parts: readonly ClusterPart[]) {
+  const { objects: added, faults, workload } = joinParts(parts);
   const objects = new Map<string, ManifestSpec>();
-  for (const object of [
-    ...base.objects,
-    ...parts.flatMap((part) => part.objects ?? []),
-    ...plans.flatMap(manifestsOf),
-  ]) {
+  for (const object of [...base.objects, ...added, ...plans.flatMap(manifestsOf)]) {
     const { namespace = "", name } = object["metadata"] as { readonly namespace?: string; readonly name: string };
     const key = `${object["kind"]} ${namespace} ${name}`;
     const before = objects.get(key);
     objects.set(key, before === undefined || samePlainData(before, object) ? object : overlay(before, object));
   }
   const system = parts.reduce((result, part) => overlay(result, part.system), base);
-  const episode = {
-    faults: parts.flatMap((part) => part.faults ?? []),
-    workload: parts.flatMap((part) => part.workload ?? []),
-  };
-  return { system: clusterWith({ ...system, objects: [...objects.values()] }), plans, episode };
+  return { system: clusterWith({ ...system, objects: [...objects.values()] }), plans, episode: { faults, workload } };
 }

@@ -7,7 +7,7 @@ import { HOSTNAME_LABEL } from "../../../../../models/machinery/well-known.ts";
 import { weighted } from "../../../../engine/generators/arbitrary.ts";
 import { type Arbitrary, fc } from "../../../../engine/harness/suite/fast-check.ts";
 import type { ManifestSpec } from "../../../cluster/scenario/schema.ts";
-import { listOf, rarely, someOf, together } from "../draws.ts";
+import { listOf, rarely, sampleOf, someOf, together } from "../draws.ts";
 import { IMAGES } from "../workloads.ts";
 import { commandHook, HTTP_GET, hooks, killingProbe, probeFailures, probes, readinessProbe } from "./parts.ts";
 
@@ -44,10 +44,7 @@ const annotations = fc.oneof(
   probeFailures,
   probeFailures,
   fc
-    .record({
-      [EXITS_AFTER]: fc.constantFrom("2", "6"),
-      "exits.seatrial/code": fc.constantFrom("0", "1"),
-    })
+    .record({ [EXITS_AFTER]: fc.constantFrom("2", "6"), "exits.seatrial/code": fc.constantFrom("0", "1") })
     .map((annotations) => ({ annotations })),
 );
 
@@ -160,24 +157,22 @@ const mixedPod: Arbitrary<PodShape> = fc
     policy,
   )
   .chain(([once, again, own, restartPolicy]) =>
-    fc
-      .shuffledSubarray(
-        [
-          { image: once, restartPolicy: "Never" },
-          { image: again, restartPolicy: own },
+    sampleOf(
+      [
+        { image: once, restartPolicy: "Never" },
+        { image: again, restartPolicy: own },
+      ],
+      2,
+    ).map(([first, second]) => ({
+      spec: {
+        restartPolicy,
+        terminationGracePeriodSeconds: 2,
+        containers: [
+          { name: "main", ...first },
+          { name: "main-2", ...second },
         ],
-        { minLength: 2 },
-      )
-      .map(([first, second]) => ({
-        spec: {
-          restartPolicy,
-          terminationGracePeriodSeconds: 2,
-          containers: [
-            { name: "main", ...first },
-            { name: "main-2", ...second },
-          ],
-        },
-      })),
+      },
+    })),
   );
 
 function anyPod(moreImages: readonly string[]): Arbitrary<PodShape> {

@@ -6,10 +6,9 @@
 import { weighted } from "../../../../../engine/generators/arbitrary.ts";
 import { type Arbitrary, fc } from "../../../../../engine/harness/suite/fast-check.ts";
 import { listOf } from "../../draws.ts";
-import { type ClusterEpisodeContext, episodeStart, session } from "../../episode.ts";
-import { IMAGES, namespaceManifest } from "../../workloads.ts";
+import { type ClusterEpisodeContext, episodeStart, kubectl, session } from "../../episode.ts";
+import { IMAGES, manifest, namespaceManifest } from "../../workloads.ts";
 import type { ClusterPart } from "../feature.ts";
-import { namespaced } from "./policies.ts";
 
 const NAMESPACE = "bounded";
 const MIN = 20;
@@ -64,12 +63,11 @@ export function boundaryValues(context: ClusterEpisodeContext): Arbitrary<Cluste
       .map(({ bounds, bodies, atMs, by }) => ({
         objects: [
           namespaceManifest(NAMESPACE),
-          namespaced("LimitRange", NAMESPACE, "bounds", { spec: { limits: [Object.assign({ type }, ...bounds)] } }),
+          manifest("v1", "LimitRange", NAMESPACE, "bounds", { spec: { limits: [Object.assign({ type }, ...bounds)] } }),
         ],
-        workload: bodies.map((body, i) => {
-          const objects = [namespaced(isClaim ? type : "Pod", NAMESPACE, `edge-${i}`, body)];
-          return { kind: "create", atMs, session: by, objects, manifests: [] } as const;
-        }),
+        workload: bodies.map((body, i) =>
+          kubectl.create(atMs, by, [manifest("v1", isClaim ? type : "Pod", NAMESPACE, `edge-${i}`, body)]),
+        ),
       }));
   });
 }

@@ -18,8 +18,7 @@ import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
 import { sampleOf } from "../../draws.ts";
 import { episodeStart, objectRef, session } from "../../episode.ts";
 import { namespaceManifest } from "../../workloads.ts";
-import type { ClusterPart, FeatureContext } from "../feature.ts";
-import { joinParts } from "./policies.ts";
+import { type ClusterPart, type FeatureContext, joined } from "../feature.ts";
 
 /**
  * The maximum number of example objects that one run creates as dry runs, picked at even intervals from all examples.
@@ -110,7 +109,7 @@ function changes(context: FeatureContext): Arbitrary<ClusterPart> {
 }
 
 export function dryRuns(context: FeatureContext): Arbitrary<ClusterPart> {
-  return fc.tuple(creations(context, false), changes(context)).map(joinParts);
+  return joined([creations(context, false), changes(context)]);
 }
 
 /**

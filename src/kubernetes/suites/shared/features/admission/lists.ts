@@ -7,10 +7,11 @@ import { type Arbitrary, fc } from "../../../../../engine/harness/suite/fast-che
 import type { ClusterOperation } from "../../../../cluster/scenario/operations.ts";
 import { listOf } from "../../draws.ts";
 import { type ClusterEpisodeContext, episodeStart, kubectl, objectRef } from "../../episode.ts";
-import { namespaceManifest } from "../../workloads.ts";
+import { manifest, namespaceManifest } from "../../workloads.ts";
 import type { ClusterPart } from "../feature.ts";
 
 const NAMESPACE = "listed";
+const COLLECTION = { resource: "configmaps", namespace: NAMESPACE };
 const NAMES = ["a", "b", "c", "d", "e"];
 
 const tier = fc.constantFrom("front", "back");
@@ -36,25 +37,16 @@ export function listsDuringWrites(context: ClusterEpisodeContext): Arbitrary<Clu
     .map(({ atMs, tiers, writes, lists }) => ({
       objects: [
         namespaceManifest(NAMESPACE),
-        ...NAMES.map((name, i) => ({
-          apiVersion: "v1",
-          kind: "ConfigMap",
-          metadata: { name, namespace: NAMESPACE, labels: { tier: tiers[i] } },
-        })),
+        ...NAMES.map((name, i) =>
+          manifest("v1", "ConfigMap", NAMESPACE, name, { metadata: { labels: { tier: tiers[i] } } }),
+        ),
       ],
       workload: [
         ...writes.map(([name, tier], i) =>
           kubectl.label(atMs, session(1 + (i % 3)), objectRef("configmaps", NAMESPACE, name), { tier, write: `${i}` }),
         ),
         ...lists.map(
-          (drawn): ClusterOperation => ({
-            kind: "get",
-            atMs,
-            session: session(0),
-            resource: "configmaps",
-            namespace: NAMESPACE,
-            ...drawn,
-          }),
+          (drawn): ClusterOperation => ({ kind: "get", atMs, session: session(0), ...COLLECTION, ...drawn }),
         ),
       ],
     }));

@@ -1,10 +1,9 @@
 /** Quotas, limit ranges and default classes, with amounts that the objects of a run just meet or just miss. */
-import { DEFAULT_STORAGE_CLASS_ANNOTATION, NO_PROVISIONER } from "../../../../../../models/machinery/well-known.ts";
 import { type Arbitrary, fc } from "../../../../../engine/harness/suite/fast-check.ts";
-import type { ClusterOperation } from "../../../../cluster/scenario/operations.ts";
 import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
 import { listOf } from "../../draws.ts";
 import { type ClusterEpisodeContext, episodeStart, kubectl, objectRef, session } from "../../episode.ts";
+import { manifest, priorityClass } from "../../workloads.ts";
 import { type ClusterPart, controllerSettings } from "../feature.ts";
 
 export type Amounts = Readonly<Record<string, string>>;
@@ -16,10 +15,6 @@ export function someAmounts(choices: Readonly<Record<string, readonly (string | 
     .chain((names) =>
       fc.record(Object.fromEntries(names.map(([name, values]) => [name, fc.constantFrom(...values.map(String))]))),
     );
-}
-
-export function namespaced(kind: string, namespace: string, name: string, rest: object): ManifestSpec {
-  return { apiVersion: "v1", kind, metadata: { name, namespace }, ...rest };
 }
 
 /**
@@ -34,11 +29,8 @@ export function changingPolicy(
   const change = fc.tuple(episodeStart(context, 0), session, fc.option(versions, { freq: 4 }));
   return fc.tuple(versions, listOf(change, 0, 2)).map(([first, changes]) => {
     const { namespace = "", name } = first["metadata"] as { readonly namespace?: string; readonly name: string };
-    const workload = changes.map(
-      ([atMs, by, next]): ClusterOperation =>
-        next === null
-          ? kubectl.delete(atMs, by, objectRef(resource, namespace, name))
-          : kubectl.apply(atMs, by, [next]),
+    const workload = changes.map(([atMs, by, next]) =>
+      next === null ? kubectl.delete(atMs, by, objectRef(resource, namespace, name)) : kubectl.apply(atMs, by, [next]),
     );
     return { objects: [first], workload };
   });
@@ -52,7 +44,7 @@ export function changingQuota(
   scope: object = {},
 ): Arbitrary<ClusterPart> {
   const versions = hard.map((limits) =>
-    namespaced("ResourceQuota", namespace, name, { spec: { hard: limits, ...scope } }),
+    manifest("v1", "ResourceQuota", namespace, name, { spec: { hard: limits, ...scope } }),
   );
   const system = controllerSettings({ resourcequota: { resyncUs: 10_000_000 } });
   return changingPolicy(context, "resourcequotas", versions).map((part) => ({ ...part, system }));
@@ -78,35 +70,4 @@ export const DEFAULT_PRIORITY_CLASS = "standard-priority";
 
 export const defaultPriorityClass: Arbitrary<ManifestSpec> = fc
   .constantFrom(false, true, true)
-  .map((globalDefault) => ({
-    apiVersion: "scheduling.k8s.io/v1",
-    kind: "PriorityClass",
-    metadata: { name: DEFAULT_PRIORITY_CLASS },
-    value: 5,
-    globalDefault,
-  }));
-
-/** A storage class that may be the default one. Nothing is provisioned for it. */
-export function storageClass(name: string): Arbitrary<ManifestSpec> {
-  return fc.constantFrom("true", "true", "false").map((isDefault) => ({
-    apiVersion: "storage.k8s.io/v1",
-    kind: "StorageClass",
-    metadata: { name, annotations: { [DEFAULT_STORAGE_CLASS_ANNOTATION]: isDefault } },
-    provisioner: NO_PROVISIONER,
-    volumeBindingMode: "WaitForFirstConsumer",
-  }));
-}
-
-/**
- * Merges the objects, operations and faults that several generators add to a run. Null entries are skipped. All parts
- * that have `system` settings must have the same ones.
- */
-export function joinParts(parts: readonly (ClusterPart | null)[]): ClusterPart {
-  const system = parts.find((part) => part?.system !== undefined)?.system;
-  return {
-    objects: parts.flatMap((part) => part?.objects ?? []),
-    faults: parts.flatMap((part) => part?.faults ?? []),
-    workload: parts.flatMap((part) => part?.workload ?? []),
-    ...(system && { system }),
-  };
-}
+  .map((globalDefault) => priorityClass(DEFAULT_PRIORITY_CLASS, { value: 5, globalDefault }));

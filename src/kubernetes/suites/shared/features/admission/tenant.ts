@@ -1,22 +1,14 @@
 /** A namespace with tight policies, in which a user creates and deletes single objects. It blocks no workload. */
 
+import { DEFAULT_STORAGE_CLASS_ANNOTATION, NO_PROVISIONER } from "../../../../../../models/machinery/well-known.ts";
 import { weighted } from "../../../../../engine/generators/arbitrary.ts";
 import { type Arbitrary, fc } from "../../../../../engine/harness/suite/fast-check.ts";
 import type { ClusterOperation } from "../../../../cluster/scenario/operations.ts";
 import { listOf, mixture, someOf } from "../../draws.ts";
 import { type ClusterEpisodeContext, episodeStart, kubectl, objectRef, session } from "../../episode.ts";
-import { IMAGES, namespaceManifest } from "../../workloads.ts";
-import type { ClusterPart } from "../feature.ts";
-import {
-  changingPolicy,
-  changingQuota,
-  DEFAULT_PRIORITY_CLASS,
-  joinParts,
-  namespaced,
-  quotaScope,
-  someAmounts,
-  storageClass,
-} from "./policies.ts";
+import { IMAGES, manifest, namespaceManifest, priorityClass, storageClass } from "../../workloads.ts";
+import { type ClusterPart, joined } from "../feature.ts";
+import { changingPolicy, changingQuota, DEFAULT_PRIORITY_CLASS, quotaScope, someAmounts } from "./policies.ts";
 
 const TENANT = "restricted";
 const PRIORITY_CLASS = "tenant-priority";
@@ -131,13 +123,7 @@ function operations(context: ClusterEpisodeContext): Arbitrary<readonly ClusterO
     bursts.flatMap(([atMs, objects]) =>
       objects.flatMap(({ object: [kind, body], number, by, times, livesMs }): ClusterOperation[] => {
         const name = `own-${number}`;
-        const create = {
-          kind: "create",
-          atMs,
-          session: by,
-          objects: [namespaced(kind, TENANT, name, body)],
-          manifests: [],
-        } as const;
+        const create = kubectl.create(atMs, by, [manifest("v1", kind, TENANT, name, body)]);
         const created = objectRef(`${kind.toLowerCase()}s`, TENANT, name);
         const creates = Array.from({ length: times }, () => create);
         return livesMs === null ? creates : [...creates, kubectl.delete(atMs + livesMs, by, created)];
@@ -152,9 +138,9 @@ function growingService(context: ClusterEpisodeContext): Arbitrary<ClusterPart> 
   const ports = [80, 81].map((port) => ({ name: `p${port}`, port }));
   return listOf(change, 1, 3).map((changes) => ({
     workload: changes.map(([atMs, by, type]) =>
-      kubectl.apply(atMs, by, [namespaced("Service", TENANT, "growing", { spec: { type, ports } })]),
+      kubectl.apply(atMs, by, [manifest("v1", "Service", TENANT, "growing", { spec: { type, ports } })]),
     ),
-    objects: [namespaced("Service", TENANT, "growing", { spec: { type: "ClusterIP", ports } })],
+    objects: [manifest("v1", "Service", TENANT, "growing", { spec: { type: "ClusterIP", ports } })],
   }));
 }
 
@@ -167,36 +153,37 @@ function podGettingDeadline(context: ClusterEpisodeContext): Arbitrary<ClusterPa
   return fc.tuple(episodeStart(context, 0), session, fc.constantFrom("0", "0", "9")).map(([atMs, by, pods]) => ({
     workload: [kubectl.patch(atMs, by, objectRef("pods", TENANT, "timed"), { spec: { activeDeadlineSeconds: 3600 } })],
     objects: [
-      namespaced("Pod", TENANT, "timed", { spec }),
-      namespaced("ResourceQuota", TENANT, "deadlines", { spec: { hard: { pods }, scopes: ["Terminating"] } }),
+      manifest("v1", "Pod", TENANT, "timed", { spec }),
+      manifest("v1", "ResourceQuota", TENANT, "deadlines", { spec: { hard: { pods }, scopes: ["Terminating"] } }),
     ],
   }));
 }
 
+/** A storage class that may be the default one, and that changes. Nothing is provisioned for it. */
+function changingClass(context: ClusterEpisodeContext, name: string): Arbitrary<ClusterPart> {
+  const versions = fc.constantFrom("true", "true", "false").map((isDefault) => {
+    const metadata = { annotations: { [DEFAULT_STORAGE_CLASS_ANNOTATION]: isDefault } };
+    return storageClass(name, { metadata, provisioner: NO_PROVISIONER, volumeBindingMode: "WaitForFirstConsumer" });
+  });
+  return changingPolicy(context, "storageclasses", versions);
+}
+
 export function tenant(context: ClusterEpisodeContext): Arbitrary<ClusterPart> {
-  const priorityClass = {
-    apiVersion: "scheduling.k8s.io/v1",
-    kind: "PriorityClass",
-    metadata: { name: PRIORITY_CLASS },
-    value: -5,
-    preemptionPolicy: "Never",
-  };
-  const ranges = limits.map((items) => namespaced("LimitRange", TENANT, "bounds", { spec: { limits: items } }));
+  const objects = [namespaceManifest(TENANT), priorityClass(PRIORITY_CLASS, { value: -5, preemptionPolicy: "Never" })];
+  const ranges = limits.map((items) => manifest("v1", "LimitRange", TENANT, "bounds", { spec: { limits: items } }));
   const scoped = quotaScope([PRIORITY_CLASS]).chain((scope) =>
     changingQuota(context, [TENANT, "scoped"], someAmounts({ pods: [0, 1, 2] }), scope),
   );
   const sometimes = (part: Arbitrary<ClusterPart>) => fc.option(part, { freq: 2 });
-  return fc
-    .tuple(
-      operations(context).map((workload) => ({ objects: [namespaceManifest(TENANT), priorityClass], workload })),
-      sometimes(podGettingDeadline(context)),
-      changingQuota(context, [TENANT, "all"], hard),
-      sometimes(scoped),
-      fc.option(changingPolicy(context, "limitranges", ranges), { freq: 4 }),
-      fc.option(changingQuota(context, [TENANT, "wide"], wide), { freq: 4 }),
-      growingService(context),
-      changingPolicy(context, "storageclasses", storageClass(STORAGE_CLASSES[0])),
-      sometimes(changingPolicy(context, "storageclasses", storageClass(STORAGE_CLASSES[1]))),
-    )
-    .map(joinParts);
+  return joined([
+    operations(context).map((workload) => ({ objects, workload })),
+    sometimes(podGettingDeadline(context)),
+    changingQuota(context, [TENANT, "all"], hard),
+    sometimes(scoped),
+    fc.option(changingPolicy(context, "limitranges", ranges), { freq: 4 }),
+    fc.option(changingQuota(context, [TENANT, "wide"], wide), { freq: 4 }),
+    growingService(context),
+    changingClass(context, STORAGE_CLASSES[0]),
+    sometimes(changingClass(context, STORAGE_CLASSES[1])),
+  ]);
 }

@@ -8,10 +8,9 @@ import { type Arbitrary, fc } from "../../../../../engine/harness/suite/fast-che
 import type { Fault } from "../../../../../engine/simulator/faults.ts";
 import type { ClusterOperation } from "../../../../cluster/scenario/operations.ts";
 import { listOf } from "../../draws.ts";
-import { anyNode, episodeStart, objectRef, session } from "../../episode.ts";
-import { laggingServer } from "../../episodes/watch-delays.ts";
-import type { ClusterPart, FeatureContext, FeatureTable } from "../feature.ts";
-import { joinParts } from "./policies.ts";
+import { anyNode, episodeStart, nodeRef, session } from "../../episode.ts";
+import { heldToServers, laggingServer } from "../../episodes/watch-delays.ts";
+import { type ClusterPart, type FeatureContext, type FeatureTable, joinParts } from "../feature.ts";
 
 /**
  * Generates a burst of writes to a Node. Every kind of component watches nodes, and none has to act on these writes.
@@ -20,7 +19,7 @@ function burst(context: FeatureContext) {
   return fc
     .record({ atMs: episodeStart(context), session, node: anyNode(context), count: fc.integer({ min: 3, max: 10 }) })
     .map(({ node, ...rest }) => {
-      const writes: ClusterOperation = { kind: "rewrite", ...rest, ...objectRef("nodes", "", node), everyMs: 10 };
+      const writes: ClusterOperation = { kind: "rewrite", ...rest, ...nodeRef(node), everyMs: 10 };
       return { atMs: rest.atMs, node, workload: [writes] };
     });
 }
@@ -91,15 +90,7 @@ function failingWatches(context: FeatureContext): Arbitrary<ClusterPart> {
     .tuple(episodeStart(context, 0), client, fc.integer({ min: 50, max: 1500 }))
     .map(([atMs, process, durationMs]) => {
       const start = { atMs, on: onSend(process, "apiWatch", 1, "before") };
-      const hold = (to: string): Fault => ({
-        kind: "clog",
-        ...start,
-        durationMs,
-        from: process,
-        to,
-        messages: ["apiWatch"],
-      });
-      return { faults: cast.apiServers.map(hold) };
+      return { faults: heldToServers(cast, process, "apiWatch", start, durationMs) };
     });
   return tries(failure, 3).map((part) => ({ ...part, system: { config: { client: { watchTimeoutMs: 10_000 } } } }));
 }

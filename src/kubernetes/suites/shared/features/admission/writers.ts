@@ -5,17 +5,15 @@
 
 import { weighted } from "../../../../../engine/generators/arbitrary.ts";
 import { type Arbitrary, fc } from "../../../../../engine/harness/suite/fast-check.ts";
-import type { ClusterOperation } from "../../../../cluster/scenario/operations.ts";
 import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
 import { listOf, mixture } from "../../draws.ts";
 import { anyApiServer, episodeStart, kubectl, objectRef, session } from "../../episode.ts";
 import { laggingServer } from "../../episodes/watch-delays.ts";
 import { IMAGES, namespaceManifest } from "../../workloads.ts";
-import type { ClusterPart, FeatureContext } from "../feature.ts";
-import { joinParts } from "./policies.ts";
+import { type ClusterPart, type Command, type FeatureContext, joined } from "../feature.ts";
+import { HOLD } from "../lifecycle/actions.ts";
 
 const NAMESPACE = "shared";
-const HOLD = "example.com/hold";
 
 const labels = { app: "shared" };
 const containers = [{ name: "main", image: IMAGES.v1 }];
@@ -90,14 +88,12 @@ export const SUBJECTS: Readonly<Record<string, Subject>> = {
   },
 };
 
-type Timeless<Operation> = Operation extends unknown ? Omit<Operation, "atMs" | "session"> : never;
-
 function manifestOf(resource: string, name: string): ManifestSpec {
   const { apiVersion, kind, body } = SUBJECTS[resource]!;
   return { apiVersion, kind, metadata: { name, namespace: NAMESPACE, finalizers: [HOLD] }, ...body };
 }
 
-function command(resource: string, name: string): Arbitrary<Timeless<ClusterOperation>> {
+function command(resource: string, name: string): Arbitrary<Command> {
   const ref = objectRef(resource, NAMESPACE, name);
   const patch = fc
     .record({
@@ -111,7 +107,7 @@ function command(resource: string, name: string): Arbitrary<Timeless<ClusterOper
       const isOfStatus = toStatus && resource === "pods" && drawn.type === "strategic" && "status" in drawn.patch;
       return { kind: "patch", ...ref, ...drawn, ...(isOfStatus && { subresource: "status" as const }) } as const;
     });
-  const others = fc.constantFrom<Timeless<ClusterOperation>[]>(
+  const others = fc.constantFrom<Command[]>(
     { kind: "replace", object: manifestOf(resource, name) },
     { kind: "rewrite", ...ref, count: 1, everyMs: 0 },
     { kind: "delete", ...ref, wait: false },
@@ -123,7 +119,7 @@ function command(resource: string, name: string): Arbitrary<Timeless<ClusterOper
  * Generates a `kubectl get` of `resource` or of pods, with random selectors and mostly in small pages, to run while
  * those objects change.
  */
-function listing(resource: string): Arbitrary<Timeless<ClusterOperation>> {
+function listing(resource: string): Arbitrary<Command> {
   return fc.record({
     kind: fc.constant("get"),
     resource: fc.constantFrom(resource, "pods"),
@@ -165,5 +161,5 @@ function life(context: FeatureContext, name: string): Arbitrary<ClusterPart> {
 }
 
 export function rivalWriters(context: FeatureContext): Arbitrary<ClusterPart> {
-  return fc.tuple(...[0, 1, 2, 3].map((i) => life(context, `shared-${i}`))).map(joinParts);
+  return joined([0, 1, 2, 3].map((i) => life(context, `shared-${i}`)));
 }

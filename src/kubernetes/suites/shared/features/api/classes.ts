@@ -7,9 +7,10 @@ import {
 } from "../../../../../../models/machinery/well-known.ts";
 import { weighted } from "../../../../../engine/generators/arbitrary.ts";
 import { type Arbitrary, fc } from "../../../../../engine/harness/suite/fast-check.ts";
-import type { ClusterPart, FeatureContext } from "../feature.ts";
+import { manifest, storageClass } from "../../workloads.ts";
+import type { ClusterPart, Command, FeatureContext } from "../feature.ts";
 import { type Action, timeline } from "../lifecycle/actions.ts";
-import { type Command, changeOf, command, inRounds, manifest } from "./rounds.ts";
+import { changeOf, changing, command, inRounds } from "./rounds.ts";
 
 const STORAGE = "storage.k8s.io/v1";
 const DRIVER = "csi.example.com";
@@ -29,38 +30,32 @@ function volume(name: string, more: object) {
 
 export function growingClaims(context: FeatureContext): Arbitrary<ClusterPart> {
   const storageClassName = "growing";
-  const storageClass = fc
+  const versions = fc
     .constantFrom({}, { allowVolumeExpansion: false }, { allowVolumeExpansion: true }, { allowVolumeExpansion: true })
-    .map((more) => manifest(STORAGE, "StorageClass", "", storageClassName, { provisioner: NO_PROVISIONER, ...more }));
+    .map((more) => storageClass(storageClassName, { provisioner: NO_PROVISIONER, ...more }));
   const growing = claim("growing", { storageClassName });
-  const objects = storageClass.map((first) => [first, volume("growing", { storageClassName }), growing]);
+  const objects = versions.map((first) => [first, volume("growing", { storageClassName }), growing]);
   const request = fc
     .constantFrom("1024Mi", "1025Mi", "2Gi")
     .map((size) => command.patch(growing, { spec: requesting(size) }));
-  return inRounds(context, { objects, change: changeOf(storageClass), request, count: 2 });
+  return inRounds(context, { objects, change: changeOf(versions), request, count: 2 });
 }
 
 export function ingressClasses(context: FeatureContext): Arbitrary<ClusterPart> {
-  const versions = ["one", "two"].map((name) =>
+  const ingressClass = (name: string) =>
     weighted([3, "true"], [1, "false"]).map((isDefault) =>
       manifest("networking.k8s.io/v1", "IngressClass", "", name, {
         metadata: { annotations: { [DEFAULT_INGRESS_CLASS_ANNOTATION]: isDefault } },
         spec: { controller: "example.com/ingress" },
       }),
-    ),
-  );
+    );
   const spec = { defaultBackend: { service: { name: "web", port: { number: 80 } } } };
   const request = weighted<object>(
     [2, { spec }],
     [1, { spec: { ...spec, ingressClassName: "own" } }],
     [1, { spec, metadata: { annotations: { [INGRESS_CLASS_ANNOTATION]: "own" } } }],
   ).map((content) => command.create(manifest("networking.k8s.io/v1", "Ingress", "default", "tried", content)));
-  return inRounds(context, {
-    objects: fc.tuple(...versions),
-    change: changeOf(fc.oneof(...versions)),
-    request,
-    count: 2,
-  });
+  return inRounds(context, { ...changing(["one", "two"].map(ingressClass)), request, count: 2 });
 }
 
 const SESSION = 1;
@@ -95,7 +90,7 @@ export function attributesClasses(context: FeatureContext): Arbitrary<ClusterPar
       [status({ modifyVolumeStatus: modifying }), status({ modifyVolumeStatus: null })],
     ],
   };
-  const action = fc
+  const action: Arbitrary<Action> = fc
     .constantFrom(
       ...Object.entries(uses).flatMap(([name, pairs]) => pairs.map((pair) => [classOf(name), ...pair] as const)),
     )
@@ -107,12 +102,8 @@ export function attributesClasses(context: FeatureContext): Arbitrary<ClusterPar
         [1, [command.patch(one, { metadata: { finalizers: null } }, { dryRun: false })]],
       ),
     )
-    .map(
-      (commands): Action =>
-        (atMs) =>
-          commands.map((one) => ({ ...one, atMs, session: SESSION })),
-    );
-  return timeline(context, action, 12).map((workload) => ({
+    .map((commands) => (atMs) => commands.map((one) => ({ ...one, atMs, session: SESSION })));
+  return timeline(context, SESSION, action, 12).map((workload) => ({
     objects: [...Object.keys(uses).map(classOf), ofVolume, ofClaim],
     system: { config: { apiServer: { disableAdmissionPlugins: [] } } },
     workload,

@@ -4,8 +4,9 @@ import { weighted } from "../../../../../engine/generators/arbitrary.ts";
 import { type Arbitrary, fc } from "../../../../../engine/harness/suite/fast-check.ts";
 import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
 import { mixture, some, someOf } from "../../draws.ts";
-import type { ClusterPart, FeatureContext } from "../feature.ts";
-import { type Command, command, inRounds, manifest } from "./rounds.ts";
+import { manifest } from "../../workloads.ts";
+import type { ClusterPart, Command, FeatureContext } from "../feature.ts";
+import { command, inRounds } from "./rounds.ts";
 
 interface Names {
   readonly plural: string;

@@ -9,8 +9,9 @@ import { JOB_STATES } from "../../../../../../properties/apiserver/kinds/job-sta
 import { recordedKindOf } from "../../../../../../properties/apiserver/recorded/table.ts";
 import { type Arbitrary, fc } from "../../../../../engine/harness/suite/fast-check.ts";
 import { episodeStart, session } from "../../episode.ts";
+import { manifest } from "../../workloads.ts";
 import type { ClusterPart, FeatureContext } from "../feature.ts";
-import { command, manifest } from "./rounds.ts";
+import { command } from "./rounds.ts";
 
 /**
  * Generates a test of Job status validation. A Job that no controller of the cluster manages is given a status, and all

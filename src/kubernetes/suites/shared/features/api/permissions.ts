@@ -7,10 +7,10 @@ import { weighted } from "../../../../../engine/generators/arbitrary.ts";
 import { type Arbitrary, fc } from "../../../../../engine/harness/suite/fast-check.ts";
 import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
 import { listOf, mixture, some } from "../../draws.ts";
-import { namespaceManifest } from "../../workloads.ts";
-import type { ClusterPart, FeatureContext } from "../feature.ts";
+import { manifest, namespaceManifest } from "../../workloads.ts";
+import type { ClusterPart, Command, FeatureContext } from "../feature.ts";
 import { bindingOf, policyOf } from "./policies.ts";
-import { type Command, changeOf, command, inRounds, manifest } from "./rounds.ts";
+import { changeOf, changing, command, inRounds } from "./rounds.ts";
 
 const RBAC = `${RBAC_GROUP}/v1`;
 const NAMESPACES = ["east", "west"];
@@ -27,13 +27,8 @@ function role(home: string, name: string, content: object): ManifestSpec {
 
 function binding(home: string, kind: string, name: string, subjects: readonly object[], prefix = "to"): ManifestSpec {
   const content = { roleRef: { apiGroup: RBAC_GROUP, kind, name }, subjects };
-  return manifest(
-    RBAC,
-    home === "" ? "ClusterRoleBinding" : "RoleBinding",
-    home,
-    `${prefix}-${kind.toLowerCase()}-${name}`,
-    content,
-  );
+  const own = home === "" ? "ClusterRoleBinding" : "RoleBinding";
+  return manifest(RBAC, own, home, `${prefix}-${kind.toLowerCase()}-${name}`, content);
 }
 
 /** Returns a ClusterRole with these rules, and a ClusterRoleBinding that grants it to the user `to`. */
@@ -114,15 +109,8 @@ export function authorization(context: FeatureContext): Arbitrary<ClusterPart> {
     ...[asNode, "system:nodes"].map((as) => command.create(event, { as })),
     command.create(secret("east", "one"), { as: asNode }),
   );
-  const objects = fc
-    .tuple(...parts)
-    .map((drawn) => [...NAMESPACES.map((home) => namespaceManifest(home)), ...TARGETS, ofNodes, ...drawn]);
-  return inRounds(context, {
-    objects,
-    change: changeOf(fc.oneof(...parts)),
-    request: mixture([10, request], [1, nearNodes]),
-    count: 11,
-  });
+  const fixed = [...NAMESPACES.map((home) => namespaceManifest(home)), ...TARGETS, ofNodes];
+  return inRounds(context, { ...changing(parts, fixed), request: mixture([10, request], [1, nearNodes]), count: 11 });
 }
 
 const WRITE_ROLES: PolicyRule = { verbs: ["create", "patch"], apiGroups: [RBAC_GROUP], resources: ["*"] };
@@ -178,37 +166,26 @@ export function escalation(context: FeatureContext): Arbitrary<ClusterPart> {
     gathering,
   ];
   const scope = fc.constantFrom("", "east", "east");
+  const dryRun = weighted([4, true], [1, false]);
   const request: Arbitrary<Command> = fc
-    .tuple(
-      scope,
-      fc.constantFrom("lent", "other"),
-      fc.constantFrom("Role", "ClusterRole"),
-      weighted([4, true], [1, false]),
-    )
-    .chain(([home, name, kind, dryRun]) =>
-      grantsIn(home).chain((drawn) =>
+    .tuple(scope, fc.constantFrom("lent", "other"), fc.constantFrom("Role", "ClusterRole"), dryRun)
+    .chain(([home, name, kind, dryRun]) => {
+      const own = binding(home, home === "" ? "ClusterRole" : kind, name, [user(as)], "own");
+      return grantsIn(home).chain((drawn) =>
         weighted(
           [3, command.create(role(home, name, { rules: drawn }), { as })],
           [3, command.patch(role(home, name, {}), { rules: drawn }, { as, dryRun })],
-          [
-            4,
-            command.create(binding(home, home === "" ? "ClusterRole" : kind, name, [user(as)], "own"), { as, dryRun }),
-          ],
+          [4, command.create(own, { as, dryRun })],
           [1, command.patch(binding("east", "Role", "lent", []), { subjects: [user(as)] }, { as })],
           [1, command.patch(role(home, name, {}), { metadata: { finalizers: ["example.com/hold"] } }, { as })],
           [1, command.create(role("", name, AGGREGATION), { as })],
           [1, command.patch(gathering, { aggregationRule: null }, { as })],
         ),
-      ),
-    );
+      );
+    });
   // No role is deleted, because kubectl would repeat the create of its binding.
   const change = fc.oneof(...versions).map((one) => [command.apply(one)]);
-  return inRounds(context, {
-    objects: fc.tuple(...versions).map((drawn) => [...fixed, ...drawn]),
-    change,
-    request,
-    count: 10,
-  });
+  return inRounds(context, { ...changing(versions, fixed), change, request, count: 10 });
 }
 
 /** A user who may write admission policies names parameters that they may or may not read. */
@@ -248,9 +225,7 @@ export function parameterAccess(context: FeatureContext): Arbitrary<ClusterPart>
       return weighted([3, bound], [1, policyOf("Validating", "tried", hasParams, spec)]);
     })
     .map((object) => command.create(object, { as }));
-  const versions = [reader(""), reader("east")];
-  const objects = fc.tuple(...versions).map((drawn) => [...fixed, ...drawn]);
-  return inRounds(context, { objects, change: changeOf(fc.oneof(...versions)), request, count: 4 });
+  return inRounds(context, { ...changing([reader(""), reader("east")], fixed), request, count: 4 });
 }
 
 const CERTIFICATES = "certificates.k8s.io";
@@ -309,10 +284,6 @@ export function certificates(context: FeatureContext): Arbitrary<ClusterPart> {
     fc.constantFrom(...stored).map((one) => command.patch(one, condition("Approved"), { as, subresource: "approval" })),
     fc.constantFrom(...stored).map((one) => command.patch(one, condition("Failed"), { as, subresource: "status" })),
   );
-  return inRounds(context, {
-    objects: signers.map((one) => [...fixed, one]),
-    change: changeOf(signers),
-    request,
-    count: 4,
-  });
+  const objects = signers.map((one) => [...fixed, one]);
+  return inRounds(context, { objects, change: changeOf(signers), request, count: 4 });
 }

@@ -11,10 +11,10 @@ import { type Arbitrary, fc } from "../../../../../engine/harness/suite/fast-che
 import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
 import { mixture, sampleOf } from "../../draws.ts";
 import { overlay } from "../../overlay.ts";
-import { IMAGES, namespaceManifest } from "../../workloads.ts";
-import type { ClusterPart, FeatureContext } from "../feature.ts";
+import { IMAGES, manifest, namespaceManifest } from "../../workloads.ts";
+import type { ClusterPart, Command, FeatureContext } from "../feature.ts";
 import { RESTRICTED_SPEC, SPEC_CHANGES } from "../security.ts";
-import { type Command, command, inRounds, manifest } from "./rounds.ts";
+import { command, inRounds } from "./rounds.ts";
 
 const NAMESPACE = "standards";
 

@@ -11,10 +11,10 @@ import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
 import { some } from "../../draws.ts";
 import { anyNode } from "../../episode.ts";
 import { overlay } from "../../overlay.ts";
-import { IMAGES } from "../../workloads.ts";
+import { IMAGES, manifest, priorityClass } from "../../workloads.ts";
 import type { ClusterPart, FeatureContext } from "../feature.ts";
 import { barePod } from "../lifecycle/actions.ts";
-import { changeOf, command, inRounds, manifest } from "./rounds.ts";
+import { changing, command, inRounds } from "./rounds.ts";
 
 const POD = barePod({ name: "tried" });
 
@@ -22,11 +22,8 @@ function created(...parts: readonly object[]) {
   return command.create(parts.reduce<ManifestSpec>(overlay, POD));
 }
 
-/** Generates two objects, named `one` and `two`, that exist from the start, and later changes to them. */
-function changing(versionsOf: (name: string) => Arbitrary<ManifestSpec>) {
-  const versions = ["one", "two"].map(versionsOf);
-  return { objects: fc.tuple(...versions), change: changeOf(fc.oneof(...versions)) };
-}
+/** The names of the objects that govern the requests of a feature. */
+const NAMES = ["one", "two"];
 
 const named = (...names: readonly string[]) => names.map((name) => ({ name }));
 const inMain = (container: object) => ({ containers: [{ name: "main", ...container }] });
@@ -84,7 +81,7 @@ export function serviceAccounts(context: FeatureContext): Arbitrary<ClusterPart>
         chance < (serviceAccountName ? 1 : 6) ? mirror : {},
       ),
     );
-  return inRounds(context, { ...changing(account), request, count: 10 });
+  return inRounds(context, { ...changing(NAMES.map(account)), request, count: 10 });
 }
 
 /** Example tolerations, some of which are supersets of others. */
@@ -110,16 +107,12 @@ const TOLERATIONS_OF_PODS: readonly object[] = [
 export function runtimeClasses(context: FeatureContext): Arbitrary<ClusterPart> {
   const selector = fc.constantFrom(undefined, undefined, { sandbox: "strict" }, { sandbox: "loose" }, { disk: "ssd" });
   const scheduling = fc.record({ nodeSelector: selector, tolerations: some(TOLERATIONS) });
+  const overhead = fc.constantFrom({}, ...["500m", "1"].map((cpu) => ({ overhead: { podFixed: { cpu } } })));
   const runtimeClass = (name: string) =>
     fc
-      .tuple(
-        fc.constantFrom({}, { overhead: { podFixed: { cpu: "500m" } } }, { overhead: { podFixed: { cpu: "1" } } }),
-        scheduling,
-      )
-      .map(([overhead, drawn]) =>
-        overlay(manifest("node.k8s.io/v1", "RuntimeClass", "", name, { handler: name, ...overhead }), {
-          scheduling: drawn,
-        }),
+      .tuple(overhead, scheduling)
+      .map(([more, scheduling]) =>
+        overlay(manifest("node.k8s.io/v1", "RuntimeClass", "", name, { handler: name, ...more }), { scheduling }),
       );
   const request = fc
     .tuple(
@@ -128,25 +121,24 @@ export function runtimeClasses(context: FeatureContext): Arbitrary<ClusterPart> 
       fc.record({ nodeSelector: selector, tolerations: some(TOLERATIONS_OF_PODS, 0, 3) }),
     )
     .map(([runtimeClassName, overhead, drawn]) => created({ spec: { runtimeClassName, overhead, ...drawn } }));
-  return inRounds(context, { ...changing(runtimeClass), request, count: 8 });
+  return inRounds(context, { ...changing(NAMES.map(runtimeClass)), request, count: 8 });
 }
 
 const PREEMPTION_POLICIES = ["Never", "PreemptLowerPriority"];
 
 export function preemptionPolicies(context: FeatureContext): Arbitrary<ClusterPart> {
-  const priorityClass = (name: string) =>
+  const versions = NAMES.map((name) =>
     fc
       .constantFrom(...PREEMPTION_POLICIES)
-      .map((preemptionPolicy) =>
-        manifest("scheduling.k8s.io/v1", "PriorityClass", "", name, { value: 10, preemptionPolicy }),
-      );
+      .map((preemptionPolicy) => priorityClass(name, { value: 10, preemptionPolicy })),
+  );
   const request = fc
     .record({
       priorityClassName: fc.constantFrom("one", "two", undefined),
       preemptionPolicy: fc.constantFrom(...PREEMPTION_POLICIES),
     })
     .map((spec) => created({ spec }));
-  return inRounds(context, { ...changing(priorityClass), request, count: 2 });
+  return inRounds(context, { ...changing(versions), request, count: 2 });
 }
 
 /** Pods are created on nodes whose region changes, and a pod is resized up to the size of its node and beyond. */
@@ -176,14 +168,9 @@ export function placedPods(context: FeatureContext): Arbitrary<ClusterPart> {
       fc.constantFrom({}, { [ZONE_LABEL]: "own" }, { [REGION_LABEL]: "own" }),
     )
     .map(([nodeName, labels]) => created({ metadata: { labels }, spec: { nodeName } }));
-  const change = fc
-    .tuple(anyNode(context), fc.constantFrom("north", "south", null))
-    .map(([node, region]) => [
-      command.patch(
-        manifest("v1", "Node", "", node),
-        { metadata: { labels: { [REGION_LABEL]: region } } },
-        { dryRun: false },
-      ),
-    ]);
+  const change = fc.tuple(anyNode(context), fc.constantFrom("north", "south", null)).map(([node, region]) => {
+    const metadata = { labels: { [REGION_LABEL]: region } };
+    return [command.patch(manifest("v1", "Node", "", node), { metadata }, { dryRun: false })];
+  });
   return inRounds(context, { objects: fc.constant([resident]), change, request: fc.oneof(resize, creation), count: 4 });
 }

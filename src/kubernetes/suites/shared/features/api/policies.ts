@@ -12,10 +12,10 @@ import { weighted } from "../../../../../engine/generators/arbitrary.ts";
 import { type Arbitrary, fc } from "../../../../../engine/harness/suite/fast-check.ts";
 import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
 import { some } from "../../draws.ts";
-import { namespaceManifest } from "../../workloads.ts";
+import { manifest, namespaceManifest } from "../../workloads.ts";
 import type { ClusterPart, FeatureContext } from "../feature.ts";
 import { definitionOf } from "../lifecycle/definitions.ts";
-import { changeOf, command, inRounds, manifest } from "./rounds.ts";
+import { changing, command, inRounds } from "./rounds.ts";
 
 type Phase = "Validating" | "Mutating";
 
@@ -156,7 +156,7 @@ export function admissionPolicies(context: FeatureContext): Arbitrary<ClusterPar
     ),
   );
   const fixed = [
-    ...NAMESPACES.map((zone) => manifest("v1", "Namespace", "", zone, { metadata: { labels: { zone } } })),
+    ...NAMESPACES.map((zone) => namespaceManifest(zone, { metadata: { labels: { zone } } })),
     namespaceManifest(PARAMETERS),
     ...stored,
   ];
@@ -172,11 +172,11 @@ export function admissionPolicies(context: FeatureContext): Arbitrary<ClusterPar
         : command.patch(object, { metadata, data }, { dryRun }),
     );
   // With all four policies, few writes would be admitted.
-  return fc.tuple(some(validating!, 1), some(mutating!, 0)).chain((chosen) => {
-    const versions = [...parameters, ...chosen.flat(2)];
-    const objects = fc.tuple(...versions).map((drawn) => [...fixed, ...drawn]);
-    return inRounds(context, { objects, change: changeOf(fc.oneof(...versions)), request, count: 12 });
-  });
+  return fc
+    .tuple(some(validating!, 1), some(mutating!, 0))
+    .chain((chosen) =>
+      inRounds(context, { ...changing([...parameters, ...chosen.flat(2)], fixed), request, count: 12 }),
+    );
 }
 
 /**
@@ -193,12 +193,8 @@ export function typeChecks(context: FeatureContext): Arbitrary<ClusterPart> {
       }),
     );
   const request = policy.map((one) => command.apply(one));
-  return inRounds(context, {
-    objects: policy.map((one) => [one]),
-    change: request.map((one) => [one]),
-    request,
-    count: 1,
-  });
+  const objects = policy.map((one) => [one]);
+  return inRounds(context, { objects, change: request.map((one) => [one]), request, count: 1 });
 }
 
 const INTEGERS = Object.fromEntries(["floor", "ceiling", "stride"].map((name) => [name, { type: "integer" }]));
@@ -209,16 +205,8 @@ function gaugeDefinition(ofSpec: readonly string[], ofStatus: readonly string[])
     properties: INTEGERS,
     ...(rules.length > 0 && { "x-kubernetes-validations": rules.map((rule) => ({ rule })) }),
   });
-  const openAPIV3Schema = { type: "object", properties: { spec: part(ofSpec), status: part(ofStatus) } };
-  const version = {
-    name: "v1",
-    served: true,
-    storage: true,
-    subresources: { status: {} },
-    schema: { openAPIV3Schema },
-  };
-  const plain = definitionOf("Gauge");
-  return { ...plain, spec: { ...(plain["spec"] as object), versions: [version] } };
+  const schema = { openAPIV3Schema: { type: "object", properties: { spec: part(ofSpec), status: part(ofStatus) } } };
+  return definitionOf("Gauge", { subresources: { status: {} }, schema });
 }
 
 const gauge = (name: string, spec: object) => manifest("example.com/v1", "Gauge", "default", name, { spec });

@@ -8,36 +8,17 @@ import { weighted } from "../../../../../engine/generators/arbitrary.ts";
 import { onSend, outage } from "../../../../../engine/generators/episode.ts";
 import { type Arbitrary, fc } from "../../../../../engine/harness/suite/fast-check.ts";
 import type { Fault } from "../../../../../engine/simulator/faults.ts";
-import type { ClusterOperation } from "../../../../cluster/scenario/operations.ts";
 import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
 import { listOf } from "../../draws.ts";
 import { episodeStart, objectRef, session } from "../../episode.ts";
 import { laggingServer } from "../../episodes/watch-delays.ts";
-import type { ClusterPart, FeatureContext } from "../feature.ts";
-
-/** An operation without its time and session. */
-export type Command = ClusterOperation extends infer One
-  ? One extends unknown
-    ? Omit<One, "atMs" | "session">
-    : never
-  : never;
+import { type ClusterPart, type Command, type FeatureContext, joinParts } from "../feature.ts";
 
 interface Options {
   readonly as?: string;
   readonly subresource?: "status" | "resize" | "approval";
   /** Whether the request is a dry run. Defaults to true. */
   readonly dryRun?: boolean;
-}
-
-export function manifest(
-  apiVersion: string,
-  kind: string,
-  namespace: string,
-  name: string,
-  rest: object = {},
-): ManifestSpec {
-  const { metadata = {}, ...content } = rest as { readonly metadata?: object };
-  return { apiVersion, kind, metadata: { name, ...(namespace && { namespace }), ...metadata }, ...content };
 }
 
 function refOf({ apiVersion, kind, metadata }: ManifestSpec) {
@@ -73,6 +54,12 @@ export function changeOf(versions: Arbitrary<ManifestSpec>): Arbitrary<readonly 
   return versions.chain((one) =>
     weighted([3, [command.apply(one)]], [1, [command.delete(one)]], [1, [command.delete(one), command.apply(one)]]),
   );
+}
+
+/** Generates the first version of each of these objects, after some fixed ones, and the changes of any of them. */
+export function changing(versions: readonly Arbitrary<ManifestSpec>[], fixed: readonly ManifestSpec[] = []) {
+  const objects = fc.tuple(...versions).map((drawn) => [...fixed, ...drawn]);
+  return { objects, change: changeOf(fc.oneof(...versions)) };
 }
 
 interface Rounds {
@@ -118,10 +105,8 @@ export function inRounds(context: FeatureContext, { objects, change, request, co
         ],
       })),
   );
-  return fc.tuple(objects, listOf(round, ROUNDS)).map(([first, rounds]) => ({
-    objects: first,
-    system: { config: { apiServer: { disableAdmissionPlugins: [] } } },
-    workload: rounds.flatMap(({ workload }) => workload),
-    faults: rounds.flatMap(({ faults }) => faults),
-  }));
+  const system = { config: { apiServer: { disableAdmissionPlugins: [] } } };
+  return fc
+    .tuple(objects, listOf(round, ROUNDS))
+    .map(([first, rounds]) => joinParts([{ objects: first, system }, ...rounds]));
 }

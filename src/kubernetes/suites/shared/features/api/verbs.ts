@@ -4,8 +4,9 @@ import { weighted } from "../../../../../engine/generators/arbitrary.ts";
 import { type Arbitrary, fc } from "../../../../../engine/harness/suite/fast-check.ts";
 import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
 import { listOf, mixture, some, someOf } from "../../draws.ts";
-import { episodeStart, session } from "../../episode.ts";
-import type { ClusterPart, FeatureContext } from "../feature.ts";
+import { episodeStart, type ObjectRef, session } from "../../episode.ts";
+import { manifest, namespaceManifest } from "../../workloads.ts";
+import { type ClusterPart, type Command, type FeatureContext, joinParts } from "../feature.ts";
 import {
   content,
   jsonPatch,
@@ -16,7 +17,7 @@ import {
   mergePatch,
   strategicPatch,
 } from "./patches.ts";
-import { type Command, faultsOf, manifest } from "./rounds.ts";
+import { faultsOf } from "./rounds.ts";
 
 /**
  * Two namespaces, of which one name is a prefix of the other, so that their keys in the store share that prefix too.
@@ -26,17 +27,11 @@ export const NAMES = ["a", "ab", "b"];
 const ROUNDS = 3;
 const REQUESTS = 45;
 
-export interface Target {
-  readonly resource: string;
-  readonly namespace: string;
-  readonly name: string;
-}
-
 const name = fc.constantFrom(...NAMES);
 const namespace = weighted<string>([3, NAMESPACES[0]], [1, NAMESPACES[1]]);
-const targetOf = (resource: string): Arbitrary<Target> =>
+const targetOf = (resource: string): Arbitrary<ObjectRef> =>
   fc.record({ resource: fc.constant(resource), namespace, name });
-export const lookup = (field: string, target: Target) =>
+export const lookup = (field: string, target: ObjectRef) =>
   `${field}Of/${target.resource}/${target.namespace}/${target.name}`;
 
 function request(verb: string, ...parts: readonly Arbitrary<object>[]): Arbitrary<Command> {
@@ -92,13 +87,9 @@ export function selection(resource: string, namespaces: Arbitrary<string>): Arbi
 
 export function reads(resource: string): Arbitrary<Command> {
   const selected = selection(resource, fc.oneof(namespace, fc.constant("")));
+  const other = weighted([2, "configmaps"], [1, resource]).chain(targetOf);
   const version = mixture(
-    [
-      6,
-      weighted([2, "configmaps"], [1, resource])
-        .chain(targetOf)
-        .map((target) => lookup("version", target)),
-    ],
+    [6, other.map((target) => lookup("version", target))],
     [4, fc.constantFrom("", "0")],
     [1, fc.constantFrom("1", "40", "-1", "100000")],
   ).map((resourceVersion) => ({ resourceVersion }));
@@ -113,17 +104,10 @@ export function reads(resource: string): Arbitrary<Command> {
     .map(
       ([drawn, chunkSize]) => ({ kind: "get", labelSelector: "", fieldSelector: "", ...drawn, chunkSize }) as Command,
     );
+  const bounds = someOf({ limit, resourceVersionMatch: fc.constantFrom("Exact", "NotOlderThan") });
   return mixture(
     [1, request("get", targetOf(resource), version)],
-    [
-      3,
-      request(
-        "list",
-        selected,
-        version,
-        someOf({ limit, resourceVersionMatch: fc.constantFrom("Exact", "NotOlderThan") }),
-      ),
-    ],
+    [3, request("list", selected, version, bounds)],
     [1, paged],
     [4, request("watch", selected, version, watching)],
   );
@@ -133,7 +117,7 @@ export function reads(resource: string): Arbitrary<Command> {
  * Generates the preconditions of a request, which are usually empty. Preconditions that are correct when they are
  * looked up may be out of date when the request arrives.
  */
-function preconditions(target: Target): Arbitrary<object> {
+function preconditions(target: ObjectRef): Arbitrary<object> {
   return weighted<object>(
     [6, {}],
     [2, { resourceVersion: lookup("version", target) }],
@@ -153,19 +137,19 @@ const writing = fc
   .tuple(fc.constantFrom("one", "two", "three"), weighted([2, {}], [1, { fieldValidation: "Strict" }]), dryRun)
   .map(([fieldManager, ...more]) => Object.assign({ fieldManager }, ...more));
 
-function update(target: Target, objects: Arbitrary<ManifestSpec>, more: object = {}): Arbitrary<Command> {
+function update(target: ObjectRef, objects: Arbitrary<ManifestSpec>, more: object = {}): Arbitrary<Command> {
   const body = fc
     .tuple(objects, preconditions(target))
     .map(([object, named]) => ({ object: { ...object, metadata: { ...(object["metadata"] as object), ...named } } }));
   return request("update", fc.constant({ ...target, ...more }), body, writing);
 }
 
-function deletion(target: Target): Arbitrary<Command> {
+function deletion(target: ObjectRef): Arbitrary<Command> {
   const options = preconditions(target).map((named) => ({ options: { preconditions: named } }));
   return request("delete", fc.constant(target), options, dryRun);
 }
 
-function configMap({ namespace, name }: Omit<Target, "resource">, drawn: object): ManifestSpec {
+function configMap({ namespace, name }: Omit<ObjectRef, "resource">, drawn: object): ManifestSpec {
   return manifest("v1", "ConfigMap", namespace, name, drawn);
 }
 
@@ -190,12 +174,10 @@ const POD_SPEC = { terminationGracePeriodSeconds: 1, containers: [{ name: "app",
 
 const podWrites = targetOf("pods").chain((target) => {
   const { name: _, ...collection } = target;
-  const object = fc.tuple(labels, fc.constantFrom("Always", "OnFailure")).map(([drawn, restartPolicy]) =>
-    manifest("v1", "Pod", target.namespace, target.name, {
-      metadata: { labels: drawn },
-      spec: { ...POD_SPEC, restartPolicy },
-    }),
-  );
+  const object = fc
+    .tuple(labels, fc.constantFrom("Always", "OnFailure"))
+    .map(([drawn, restartPolicy]) => ({ metadata: { labels: drawn }, spec: { ...POD_SPEC, restartPolicy } }))
+    .map((content) => manifest("v1", "Pod", target.namespace, target.name, content));
   const relabelled = labelChanges.map((drawn) => ({ patch: { metadata: { labels: drawn } } }));
   return mixture(
     [4, request("create", fc.constant(collection), fc.record({ object }))],
@@ -262,9 +244,8 @@ export function verbs(context: FeatureContext): Arbitrary<ClusterPart> {
     NAMES.map((name) => labels.map((drawn) => configMap({ namespace, name }, { metadata: { labels: drawn } }))),
   );
   return fc.tuple(fc.tuple(...first), listOf(round, ROUNDS), watchCache).map(([maps, rounds, apiServer]) => ({
-    objects: [...NAMESPACES.map((one) => manifest("v1", "Namespace", "", one)), ...maps, DEPLOYMENT, budget(1)],
+    ...joinParts(rounds),
+    objects: [...NAMESPACES.map((one) => namespaceManifest(one)), ...maps, DEPLOYMENT, budget(1)],
     system: { config: { apiServer } },
-    workload: rounds.flatMap(({ workload }) => workload),
-    faults: rounds.flatMap(({ faults }) => faults),
   }));
 }

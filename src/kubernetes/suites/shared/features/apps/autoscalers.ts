@@ -1,13 +1,14 @@
 import { merged, weighted } from "../../../../../engine/generators/arbitrary.ts";
-import { type Arbitrary, fc } from "../../../../../engine/harness/suite/fast-check.ts";
+import { fc } from "../../../../../engine/harness/suite/fast-check.ts";
 import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
 import type { WorkloadPlan } from "../../../../cluster/scenario/workload-plan.ts";
 import { listOf, mixture } from "../../draws.ts";
-import { kubectl, objectRef } from "../../episode.ts";
+import { objectRef } from "../../episode.ts";
 import { IMAGES, resourceOf } from "../../workloads.ts";
 import { withTimeouts } from "../batch/disturbances.ts";
 import { controllerSettings, type FeatureContext, type FeatureTable } from "../feature.ts";
-import { inTurn, SETTLE, type Step } from "./steps.ts";
+import { applying, deleting, patching } from "../lifecycle/actions.ts";
+import { inTurn, SETTLE } from "./steps.ts";
 
 const seconds = (min: number, max: number) => fc.integer({ min, max });
 const micros = (min: number, max: number) => seconds(min, max).map((drawn) => drawn * 1_000_000);
@@ -105,26 +106,18 @@ export const slowRules = fc.record({
   ),
 });
 
+export const SIDECAR = {
+  name: "proxy",
+  image: IMAGES.v1,
+  restartPolicy: "Always",
+  resources: { requests: { cpu: "50m", memory: "32Mi" } },
+};
+
 /**
  * Generates the pod's additional resource requests. A sidecar counts towards the requests of its pod, but not towards
  * those of the main container.
  */
-const requests = weighted<ManifestSpec>(
-  [4, {}],
-  [
-    1,
-    {
-      initContainers: [
-        {
-          name: "proxy",
-          image: IMAGES.v1,
-          restartPolicy: "Always",
-          resources: { requests: { cpu: "50m", memory: "32Mi" } },
-        },
-      ],
-    },
-  ],
-);
+const requests = weighted<ManifestSpec>([4, {}], [1, { initContainers: [SIDECAR] }]);
 
 function autoscalerOf({ kind, name, namespace }: WorkloadPlan, metadata: object | null, spec: object) {
   return {
@@ -139,25 +132,20 @@ function refOf({ namespace, name }: WorkloadPlan) {
   return objectRef("horizontalpodautoscalers", namespace, name);
 }
 
-function patching(plan: WorkloadPlan, patches: Arbitrary<ManifestSpec>): Arbitrary<Step> {
-  return patches.map((patch) => (atMs, session) => kubectl.patch(atMs, session, refOf(plan), patch));
-}
-
 /**
  * Generates an autoscaler with arbitrary metrics and behavior, while the load and its replica limits change. For a
  * while, the target may have two autoscalers.
  */
 function changingLoad(plan: WorkloadPlan, context: FeatureContext) {
-  const change = patching(plan, mixture([4, fc.record({ metadata: load })], [1, fc.record({ spec: limits })]));
+  const patch = mixture([4, fc.record({ metadata: load })], [1, fc.record({ spec: limits })]);
+  const change = patch.map((one) => patching(refOf(plan), one));
   const rival = { ...refOf(plan), name: `rival-of-${plan.name}` };
-  const create: Step = (atMs, session) =>
-    kubectl.apply(atMs, session, [autoscalerOf(plan, { name: rival.name }, { maxReplicas: 6 })]);
-  const remove: Step = (atMs, session) => kubectl.delete(atMs, session, rival);
+  const create = applying(autoscalerOf(plan, { name: rival.name }, { maxReplicas: 6 }));
   return {
     autoscaler: fc.tuple(fc.option(load), autoscalerSpec).map(([load, spec]) => autoscalerOf(plan, load, spec)),
     steps: mixture(
       [4, inTurn(context, change, SETTLE, change, SETTLE, change)],
-      [1, inTurn(context, fc.constant(create), SETTLE, change, SETTLE, fc.constant(remove))],
+      [1, inTurn(context, fc.constant(create), SETTLE, change, SETTLE, fc.constant(deleting(rival)))],
     ),
   };
 }
@@ -174,7 +162,7 @@ function limitedRate(plan: WorkloadPlan, context: FeatureContext) {
     autoscaler: fc
       .record({ scaleUp: slowRules, scaleDown: slowRules })
       .map((behavior) => autoscalerOf(plan, first, { maxReplicas: 6, behavior })),
-    steps: inTurn(context, SETTLE, patching(plan, fc.constant({ metadata: second }))),
+    steps: inTurn(context, SETTLE, fc.constant(patching(refOf(plan), { metadata: second }))),
   };
 }
 

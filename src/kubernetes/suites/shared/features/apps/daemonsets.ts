@@ -1,10 +1,11 @@
 import { HOSTNAME_LABEL, NOT_READY_TAINT } from "../../../../../../models/machinery/well-known.ts";
 import { weighted } from "../../../../../engine/generators/arbitrary.ts";
-import { fc } from "../../../../../engine/harness/suite/fast-check.ts";
-import { anyNode, episodeStart, kubectl, objectRef, session, workloadRef } from "../../episode.ts";
-import { IMAGES, manifestsOf } from "../../workloads.ts";
+import { type Arbitrary, fc } from "../../../../../engine/harness/suite/fast-check.ts";
+import { anyNode, episodeStart, kubectl, nodeRef, objectRef, session, workloadRef } from "../../episode.ts";
+import { IMAGES, manifest, manifestsOf } from "../../workloads.ts";
 import { controllerSettings, type FeatureTable } from "../feature.ts";
-import { failPod, inTurn, patchSpec, rollout, SETTLE, type Step, slowRollout } from "./steps.ts";
+import { type Action, applying, deleting, labelling } from "../lifecycle/actions.ts";
+import { failPod, inTurn, patchSpec, rollout, SETTLE, slowRollout } from "./steps.ts";
 
 const kinds = ["DaemonSet"] as const;
 
@@ -35,6 +36,8 @@ const backoff = fc
 /** How long the DaemonSet whose pods keep exiting exists: long enough for three failures and their backoffs. */
 const ENDING_MS = 13_000;
 
+const ENDING = objectRef("daemonsets", "default", "ending");
+
 function endingDaemonSet(node: string, image: string) {
   const labels = { app: "ending" };
   const spec = {
@@ -42,12 +45,10 @@ function endingDaemonSet(node: string, image: string) {
     terminationGracePeriodSeconds: 1,
     containers: [{ name: "main", image, restartPolicy: "Never" }],
   };
-  return {
-    apiVersion: "apps/v1",
-    kind: "DaemonSet",
-    metadata: { name: "ending", namespace: "default" },
-    spec: { selector: { matchLabels: labels }, template: { metadata: { labels }, spec } },
-  };
+  const template = { metadata: { labels }, spec };
+  return manifest("apps/v1", "DaemonSet", "default", "ending", {
+    spec: { selector: { matchLabels: labels }, template },
+  });
 }
 
 export const DAEMONSET_FEATURES: FeatureTable = {
@@ -68,24 +69,15 @@ export const DAEMONSET_FEATURES: FeatureTable = {
     kinds,
     weight: 1.5,
     forWorkload: (plan, context) => {
-      const label = fc.tuple(anyNode(context), fc.constantFrom("yes", "yes", "no")).map(
-        ([node, value]): Step =>
-          (atMs, session) =>
-            kubectl.label(atMs, session, objectRef("nodes", "", node), { [KEY]: value }),
-      );
+      const label = fc
+        .tuple(anyNode(context), fc.constantFrom("yes", "yes", "no"))
+        .map(([node, value]) => labelling(nodeRef(node), { [KEY]: value }));
       const selector = fc
         .constantFrom("yes", null)
         .map((value) => ({ template: { spec: { nodeSelector: { [KEY]: value } } } }));
       const change = fc.oneof(label, label, rollout(plan), patchSpec(plan, selector));
-      return fc.record({
-        pod: fc.constantFrom(
-          { nodeSelector: { [KEY]: "yes" } },
-          requiring("In"),
-          requiring("NotIn"),
-          requiring("NotIn"),
-        ),
-        workload: inTurn(context, label, label, change, change),
-      });
+      const pod = fc.constantFrom({ nodeSelector: { [KEY]: "yes" } }, ...["In", "NotIn", "NotIn"].map(requiring));
+      return fc.record({ pod, workload: inTurn(context, label, label, change, change) });
     },
   },
 
@@ -116,11 +108,7 @@ export const DAEMONSET_FEATURES: FeatureTable = {
           system,
           workload: [
             kubectl.apply(atMs, session, [endingDaemonSet(node, image)]),
-            kubectl.delete(
-              Math.min(context.chaosMs, atMs + ENDING_MS),
-              session,
-              objectRef("daemonsets", "default", "ending"),
-            ),
+            kubectl.delete(Math.min(context.chaosMs, atMs + ENDING_MS), session, ENDING),
           ],
         })),
   },
@@ -136,9 +124,8 @@ export const DAEMONSET_FEATURES: FeatureTable = {
       if (plan === undefined) return null;
       const ref = { ...workloadRef(plan), name: `copy-of-${plan.name}` };
       const copy = { ...manifestsOf(plan)[0]!, metadata: { name: ref.name, namespace: ref.namespace } };
-      const create: Step = (atMs, session) => kubectl.apply(atMs, session, [copy]);
-      const orphan: Step = (atMs, session) => ({ ...kubectl.delete(atMs, session, ref), propagation: "Orphan" });
-      return fc.record({ workload: inTurn(context, fc.constant(create), fc.constant(orphan)) });
+      const orphan = deleting(ref, { propagation: "Orphan" });
+      return fc.record({ workload: inTurn(context, fc.constant(applying(copy)), fc.constant(orphan)) });
     },
   },
 
@@ -159,10 +146,9 @@ export const DAEMONSET_FEATURES: FeatureTable = {
     groups: ["tolerations"],
     forWorkload: (plan, context) => {
       const effect = fc.constantFrom("NoSchedule", "NoExecute", "PreferNoSchedule");
-      const taint = fc.record({ node: anyNode(context), effect, remove: fc.constantFrom(false, false, true) }).map(
-        (drawn): Step =>
-          (atMs, session) => ({ kind: "taint", atMs, session, key: KEY, value: "", ...drawn }),
-      );
+      const taint: Arbitrary<Action> = fc
+        .record({ node: anyNode(context), effect, remove: fc.constantFrom(false, false, true) })
+        .map((drawn) => (atMs) => [{ kind: "taint", atMs, session: 0, key: KEY, value: "", ...drawn }]);
       const toleration = fc.oneof(
         effect.map((effect) => ({ key: KEY, operator: "Exists", effect })),
         fc.constant({ key: NOT_READY_TAINT, operator: "Exists", effect: "NoExecute", tolerationSeconds: 1 }),

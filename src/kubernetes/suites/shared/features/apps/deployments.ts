@@ -3,18 +3,8 @@ import type { WorkloadPlan } from "../../../../cluster/scenario/workload-plan.ts
 import { mixture } from "../../draws.ts";
 import { workloadRef } from "../../episode.ts";
 import type { FeatureTable } from "../feature.ts";
-import {
-  disturbance,
-  failPod,
-  inTurn,
-  patchSpec,
-  rollout,
-  SETTLE,
-  type Step,
-  scale,
-  slowRollout,
-  undo,
-} from "./steps.ts";
+import type { Action } from "../lifecycle/actions.ts";
+import { disturbance, failPod, inTurn, patchSpec, rollout, SETTLE, scale, slowRollout, undo } from "./steps.ts";
 
 const kinds = ["Deployment"] as const;
 
@@ -38,7 +28,7 @@ const rolling = fc
 const NO_DEADLINE = 2 ** 31 - 1;
 
 function pause(plan: WorkloadPlan, paused: boolean) {
-  return fc.constant<Step>((atMs, session) => ({ kind: "rolloutPause", atMs, session, ...workloadRef(plan), paused }));
+  return fc.constant<Action>((atMs) => [{ kind: "rolloutPause", atMs, session: 0, ...workloadRef(plan), paused }]);
 }
 
 export const DEPLOYMENT_FEATURES: FeatureTable = {
@@ -110,12 +100,8 @@ export const DEPLOYMENT_FEATURES: FeatureTable = {
     weight: 1.5,
     groups: ["minReadySeconds"],
     forWorkload: (plan, context) => {
-      const deadline = fc.record({
-        progressDeadlineSeconds: fc.constantFrom(
-          ...[1, 2, 3, 6].map((more) => plan.minReadySeconds + more),
-          NO_DEADLINE,
-        ),
-      });
+      const seconds = [1, 2, 3, 6].map((more) => plan.minReadySeconds + more);
+      const deadline = fc.record({ progressDeadlineSeconds: fc.constantFrom(...seconds, NO_DEADLINE) });
       const change = fc.oneof(scale(plan), patchSpec(plan, deadline), slowRollout(plan));
       return fc.record({ spec: deadline, workload: inTurn(context, slowRollout(plan), change, rollout(plan)) });
     },

@@ -2,23 +2,12 @@ import { DELETION_COST_ANNOTATION } from "../../../../../../models/machinery/wel
 import { weighted } from "../../../../../engine/generators/arbitrary.ts";
 import { fc } from "../../../../../engine/harness/suite/fast-check.ts";
 import type { WorkloadPlan } from "../../../../cluster/scenario/workload-plan.ts";
-import { anyNode, type ClusterEpisodeContext, kubectl, objectRef, workloadRef } from "../../episode.ts";
-import { FIRST_POD_HELD_BACK, IMAGES, manifestsOf } from "../../workloads.ts";
+import { anyNode, type ClusterEpisodeContext, objectRef, workloadRef } from "../../episode.ts";
+import { FIRST_POD_HELD_BACK, IMAGES, manifestsOf, priorityClass } from "../../workloads.ts";
 import { withTimeouts } from "../batch/disturbances.ts";
 import { controllerSettings, type FeatureTable, SERVING_KINDS } from "../feature.ts";
-import {
-  anyPod,
-  breakPod,
-  disturbance,
-  inTurn,
-  patchPod,
-  patchSpec,
-  rollout,
-  SETTLE,
-  type Step,
-  scale,
-  undo,
-} from "./steps.ts";
+import { applying, deleting, labelling } from "../lifecycle/actions.ts";
+import { anyPod, breakPod, disturbance, inTurn, patchPod, patchSpec, rollout, SETTLE, scale, undo } from "./steps.ts";
 
 /**
  * Generates a pod that exists before its workload, is adopted by it, and whose program exits. The workload's own pods
@@ -126,12 +115,9 @@ export const OWNER_FEATURES: FeatureTable = {
       const owned = objectRef(kind === "Deployment" ? "replicasets" : "controllerrevisions", namespace, `${name}-*`);
       const object = kind === "ReplicaSet" ? anyPod(plan) : fc.oneof(anyPod(plan), fc.constant(owned));
       return object.chain((ref) => {
-        const label = (app: string) => fc.constant<Step>((atMs, session) => kubectl.label(atMs, session, ref, { app }));
-        return withTimeouts(
-          context,
-          [`patch ${ref.resource}`],
-          inTurn(context, label(`${name}-released`), label(name)),
-        );
+        const label = (app: string) => fc.constant(labelling(ref, { app }));
+        const steps = inTurn(context, label(`${name}-released`), label(name));
+        return withTimeouts(context, [`patch ${ref.resource}`], steps);
       });
     },
   },
@@ -144,10 +130,10 @@ export const OWNER_FEATURES: FeatureTable = {
     forWorkload: (plan, context) => {
       const { kind, name, namespace } = plan;
       const suffix = kind === "StatefulSet" ? fc.constantFrom("9", "stray") : fc.constant("stray");
-      const create = fc.tuple(suffix, fc.constantFrom(...context.cast.nodes)).map(([suffix, nodeName]): Step => {
+      const create = fc.tuple(suffix, anyNode(context)).map(([suffix, nodeName]) => {
         const metadata = { name: `${name}-${suffix}`, namespace, labels: { app: name } };
         const spec = { nodeName, terminationGracePeriodSeconds: 1, containers: [{ name: "main", image: IMAGES.v1 }] };
-        return (atMs, session) => kubectl.apply(atMs, session, [{ apiVersion: "v1", kind: "Pod", metadata, spec }]);
+        return applying({ apiVersion: "v1", kind: "Pod", metadata, spec });
       });
       return fc.record({ workload: inTurn(context, create) });
     },
@@ -182,15 +168,10 @@ export const OWNER_FEATURES: FeatureTable = {
     kinds: SERVING_KINDS,
     weight: 0.6,
     forWorkload: (plan, context) => {
-      const orphan: Step = (atMs, session) => ({
-        ...kubectl.delete(atMs, session, workloadRef(plan), { wait: true }),
-        propagation: "Orphan",
-      });
-      const create = fc.constantFrom(plan.image, IMAGES.v2).map(
-        (image): Step =>
-          (atMs, session) =>
-            kubectl.apply(atMs, session, manifestsOf({ ...plan, image })),
-      );
+      const orphan = deleting(workloadRef(plan), { wait: true, propagation: "Orphan" });
+      const create = fc
+        .constantFrom(plan.image, IMAGES.v2)
+        .map((image) => applying(...manifestsOf({ ...plan, image })));
       return fc.record({ workload: inTurn(context, fc.constant(orphan), create) });
     },
   },
@@ -217,8 +198,7 @@ export const OWNER_FEATURES: FeatureTable = {
       const name = `class-of-${plan.name}`;
       const naming = (priorityClassName: string | null) =>
         patchSpec(plan, fc.constant({ template: { spec: { priorityClassName } } }));
-      const priorityClass = { apiVersion: "scheduling.k8s.io/v1", kind: "PriorityClass", metadata: { name }, value: 0 };
-      const create = fc.constant<Step>((atMs, session) => kubectl.apply(atMs, session, [priorityClass]));
+      const create = fc.constant(applying(priorityClass(name, { value: 0 })));
       // After `null`, only an old ReplicaSet has a failure.
       const change = fc.oneof(naming(null), naming(null), plan.kind === "DaemonSet" ? rollout(plan) : scale(plan));
       return fc.record({ workload: inTurn(context, naming(name), fc.oneof(rollout(plan), change), change, create) });

@@ -1,6 +1,6 @@
 import { POD_INDEX_LABEL, POD_NAME_LABEL } from "../../../../../../models/machinery/well-known.ts";
 import { fc } from "../../../../../engine/harness/suite/fast-check.ts";
-import { FIRST_POD_HELD_BACK } from "../../workloads.ts";
+import { FIRST_POD_HELD_BACK, storageClass } from "../../workloads.ts";
 import type { FeatureTable } from "../feature.ts";
 import { deletePod, inTurn, patchPod, patchSpec, rollout, SETTLE, scale, slowRollout, undo } from "./steps.ts";
 
@@ -19,18 +19,13 @@ const retention = fc
  * A StorageClass for StatefulSets. It has a provisioner, because claims that are deleted and recreated need new
  * volumes.
  */
-const PROVISIONED = {
-  apiVersion: "storage.k8s.io/v1",
-  kind: "StorageClass",
-  metadata: { name: "for-statefulsets" },
-  provisioner: "csi.example.com",
-};
+const PROVISIONED = storageClass("for-statefulsets", { provisioner: "csi.example.com" });
 
 const CLAIM_TEMPLATE = {
   metadata: { name: "state", labels: { content: "state" } },
   spec: {
     accessModes: ["ReadWriteOnce"],
-    storageClassName: PROVISIONED.metadata.name,
+    storageClassName: "for-statefulsets",
     resources: { requests: { storage: "1Gi" } },
   },
 };

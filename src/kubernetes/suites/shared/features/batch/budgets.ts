@@ -5,7 +5,16 @@ import type { ClusterOperation } from "../../../../cluster/scenario/operations.t
 import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
 import { WORKLOAD_KINDS, type WorkloadKind, type WorkloadPlan } from "../../../../cluster/scenario/workload-plan.ts";
 import { listOf, mixture } from "../../draws.ts";
-import { anyNode, anyOf, type ClusterEpisode, episodeStart, kubectl, objectRef, session } from "../../episode.ts";
+import {
+  anyNode,
+  anyOf,
+  type ClusterEpisode,
+  episodeStart,
+  firstPodOf,
+  kubectl,
+  objectRef,
+  session,
+} from "../../episode.ts";
 import { delayedWatchEvents } from "../../episodes/watch-delays.ts";
 import { IMAGES } from "../../workloads.ts";
 import { controllerSettings, type FeatureContext, type FeatureTable } from "../feature.ts";
@@ -77,7 +86,6 @@ export const BUDGET_FEATURES: FeatureTable = {
     weight: 2,
     groups: ["budget", "image"],
     forWorkload(plan, context) {
-      const pod = objectRef("pods", plan.namespace, `${plan.name}-*`);
       return fc.tuple(limit, unhealthyPolicy, drains(context)).map(([limit, policy, drains]) => {
         const spec = { ...limit, unhealthyPodEvictionPolicy: policy };
         const { atMs, session } = drains[0]!;
@@ -86,7 +94,7 @@ export const BUDGET_FEATURES: FeatureTable = {
         return {
           container: { image: IMAGES.slow, ...(!plan.readinessProbe && { readinessProbe: READINESS_PROBE }) },
           objects: plan.budget === null ? [budgetOf(plan, { ...spec, selector: selectorOf([plan]) })] : [],
-          workload: [...change, kubectl.delete(beforeMs, session, pod), ...drains],
+          workload: [...change, kubectl.delete(beforeMs, session, firstPodOf(plan)), ...drains],
         };
       });
     },
@@ -127,23 +135,10 @@ export const BUDGET_FEATURES: FeatureTable = {
   },
 };
 
-function announcement(atMs: number, session: number, { name, namespace }: WorkloadPlan): ClusterOperation {
-  const condition = {
-    type: "DisruptionTarget",
-    status: "True",
-    reason: "Rebalancing",
-    lastTransitionTime: timeOf(atMs * 1000),
-  };
-  const pod = objectRef("pods", namespace, `${name}-*`);
-  return {
-    kind: "patch",
-    atMs,
-    session,
-    ...pod,
-    type: "strategic",
-    subresource: "status",
-    patch: { status: { conditions: [condition] } },
-  };
+function announcement(atMs: number, session: number, plan: WorkloadPlan): ClusterOperation {
+  const lastTransitionTime = timeOf(atMs * 1000);
+  const condition = { type: "DisruptionTarget", status: "True", reason: "Rebalancing", lastTransitionTime };
+  return kubectl.patchStatus(atMs, session, firstPodOf(plan), { conditions: [condition] });
 }
 
 function selectorOf(plans: readonly WorkloadPlan[]): ManifestSpec {
@@ -223,17 +218,12 @@ function abandonedByApiServer(context: FeatureContext) {
   }));
 }
 
+const MAINTENANCE = { key: "example.com/maintenance", value: "", effect: "NoExecute" } as const;
+
 function abandonedByManager(context: FeatureContext) {
   const on = onSend("managerLeader", "apiCall delete pods", 1, "before");
   return fc.tuple(episodeStart(context), session, anyNode(context)).map(([atMs, session, node]) => {
-    const taint = {
-      kind: "taint",
-      session,
-      node,
-      key: "example.com/maintenance",
-      value: "",
-      effect: "NoExecute",
-    } as const;
+    const taint = { kind: "taint", session, node, ...MAINTENANCE } as const;
     return {
       workload: [
         { ...taint, atMs, remove: false },

@@ -2,7 +2,7 @@ import { type Arbitrary, fc } from "../../../../../engine/harness/suite/fast-che
 import type { ClusterOperation } from "../../../../cluster/scenario/operations.ts";
 import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
 import type { WorkloadPlan } from "../../../../cluster/scenario/workload-plan.ts";
-import { kubectl, objectRef, session } from "../../episode.ts";
+import { kubectl, type ObjectRef, objectRef, session } from "../../episode.ts";
 import type { FeatureContext } from "../feature.ts";
 
 /**
@@ -29,7 +29,7 @@ export function jobRef({ kind, name, namespace }: WorkloadPlan) {
 /** Patches the spec of an object with each of these values in turn. */
 export function specChanges(
   context: FeatureContext,
-  object: ReturnType<typeof objectRef>,
+  object: ObjectRef,
   specs: Arbitrary<readonly ManifestSpec[]>,
 ): Arbitrary<readonly ClusterOperation[]> {
   return fc

@@ -6,10 +6,10 @@ import type { Fault } from "../../../../../engine/simulator/faults.ts";
 import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
 import type { WorkloadPlan } from "../../../../cluster/scenario/workload-plan.ts";
 import { listOf } from "../../draws.ts";
-import { kubectl, objectRef, session, workloadRef } from "../../episode.ts";
-import { IMAGES } from "../../workloads.ts";
-import type { FeatureContext, FeatureTable } from "../feature.ts";
-import { specChanges, suspensions, whileJobsRun } from "./changes.ts";
+import { kubectl, session, workloadRef } from "../../episode.ts";
+import { IMAGES, manifest } from "../../workloads.ts";
+import { type FeatureContext, type FeatureTable, setting } from "../feature.ts";
+import { jobRef, specChanges, suspensions, whileJobsRun } from "./changes.ts";
 import { anyRule, atRule, heldRequests, lateEvents } from "./disturbances.ts";
 
 const CRON_JOBS = ["CronJob"] as const;
@@ -47,15 +47,11 @@ export const CRON_JOB_FEATURES: FeatureTable = {
   concurrencyPolicy: {
     kinds: CRON_JOBS,
     weight: 2,
-    forWorkload: () =>
-      fc
-        .constantFrom("Allow", "Forbid", "Replace", "Replace")
-        .map((concurrencyPolicy) => ({ spec: { concurrencyPolicy } })),
+    forWorkload: () => setting("spec", "concurrencyPolicy", "Allow", "Forbid", "Replace", "Replace"),
   },
   startingDeadline: {
     kinds: CRON_JOBS,
-    forWorkload: () =>
-      fc.constantFrom(0, 3, 7, 8, 12, 20).map((startingDeadlineSeconds) => ({ spec: { startingDeadlineSeconds } })),
+    forWorkload: () => setting("spec", "startingDeadlineSeconds", 0, 3, 7, 8, 12, 20),
   },
   historyLimits: {
     kinds: CRON_JOBS,
@@ -103,20 +99,14 @@ export const CRON_JOB_FEATURES: FeatureTable = {
   cronJobsDeleted: {
     kinds: CRON_JOBS,
     weight: 1.5,
-    forWorkload({ name, namespace }, context) {
-      const atStatus = fc.integer({ min: 1, max: 6 }).map(
-        (nth) =>
-          ({
-            atMs: 0,
-            on: { effect: "send", detail: "apiCall update cronjobs/status", nth, edge: "after" },
-          }) as const,
-      );
+    forWorkload(plan, context) {
+      const point = { effect: "send", detail: "apiCall update cronjobs/status" } as const;
+      const atStatus = fc
+        .integer({ min: 1, max: 6 })
+        .map((nth): Trigger => ({ atMs: 0, on: { ...point, nth, edge: "after" } }));
       const start = fc.oneof(atStatus, atStatus, fc.record({ atMs: whileJobsRun(context) }));
       return fc.tuple(listOf(start, 1, 3), session).map(([starts, session]) => ({
-        workload: starts.map((start) => ({
-          ...kubectl.delete(0, session, objectRef("jobs", namespace, `${name}-*`)),
-          ...start,
-        })),
+        workload: starts.map((start) => kubectl.delete(0, session, jobRef(plan), start)),
       }));
     },
   },
@@ -132,12 +122,10 @@ export const CRON_JOB_FEATURES: FeatureTable = {
   },
   cronEventsLate: {
     kinds: CRON_JOBS,
-    forWorkload: (_plan, context) =>
-      lateEvents(context, anyRule(note.created, note.created, note.historyTrimmed), "jobs", "cronjobs").map(
-        (faults) => ({
-          faults,
-        }),
-      ),
+    forWorkload(_plan, context) {
+      const start = anyRule(note.created, note.created, note.historyTrimmed);
+      return lateEvents(context, start, "jobs", "cronjobs").map((faults) => ({ faults }));
+    },
   },
   // A minute passes as soon as a Job starts, so that the next run is due beside it. That comes late, because the jump
   // ends the deadlines and backoffs of all Jobs. A policy that forbids the run may then change.
@@ -155,10 +143,7 @@ export const CRON_JOB_FEATURES: FeatureTable = {
           spec: { schedule: "@every 12s", concurrencyPolicy, startingDeadlineSeconds: null },
           faults: clockJumps(context, atRule(note.created, 1, Math.min(12_000, context.chaosMs)), 60_000),
           workload: [
-            {
-              ...kubectl.patch(0, session, workloadRef(plan), { spec: { concurrencyPolicy: next } }),
-              ...atRule(note.forbidden),
-            },
+            kubectl.patch(0, session, workloadRef(plan), { spec: { concurrencyPolicy: next } }, atRule(note.forbidden)),
           ],
         })),
   },
@@ -186,10 +171,6 @@ function manualRun({ name, namespace }: WorkloadPlan, number: number, succeeds: 
   const uid = `uidOf/cronjobs/${namespace}/${name}`;
   const ownerReferences = [{ apiVersion: "batch/v1", kind: "CronJob", name, uid, controller: true }];
   const template = { spec: { restartPolicy: "Never", containers: [{ name: "main", image: IMAGES.job }] } };
-  return {
-    apiVersion: "batch/v1",
-    kind: "Job",
-    metadata: { name: `${name}-manual-${number}`, namespace, ownerReferences },
-    spec: { ...(succeeds ? { completions: 0 } : { activeDeadlineSeconds: 0 }), template },
-  };
+  const spec = { ...(succeeds ? { completions: 0 } : { activeDeadlineSeconds: 0 }), template };
+  return manifest("batch/v1", "Job", namespace, `${name}-manual-${number}`, { metadata: { ownerReferences }, spec });
 }

@@ -8,7 +8,8 @@ import { outage, type Trigger } from "../../../../../engine/generators/episode.t
 import { type Arbitrary, fc } from "../../../../../engine/harness/suite/fast-check.ts";
 import type { Fault } from "../../../../../engine/simulator/faults.ts";
 import type { ClusterOperation } from "../../../../cluster/scenario/operations.ts";
-import { delayedWatchEvents, laggingServer } from "../../episodes/watch-delays.ts";
+import type { Topology } from "../../../../cluster/system/process-ids.ts";
+import { delayedWatchEvents, heldToServers, laggingServer } from "../../episodes/watch-delays.ts";
 import type { FeatureContext } from "../feature.ts";
 
 /**
@@ -30,13 +31,12 @@ export function anyRule(...rules: readonly Note[]): Arbitrary<Required<Trigger>>
 
 /** Returns faults that delay the active controller manager's requests of one kind, such as `create pods`. */
 export function heldRequests(
-  { cast }: Pick<FeatureContext, "cast">,
+  context: { readonly cast: Topology },
   request: string,
   start: Trigger,
   durationMs: number,
-): Fault[] {
-  const messages = [`apiCall ${request}`];
-  return cast.apiServers.map((to) => ({ kind: "clog", ...start, durationMs, from: "managerLeader", to, messages }));
+) {
+  return heldToServers(context.cast, "managerLeader", `apiCall ${request}`, start, durationMs);
 }
 
 /**

@@ -1,10 +1,10 @@
 import { note } from "../../../../../../models/controllers/job/notes.ts";
 import { type Arbitrary, fc } from "../../../../../engine/harness/suite/fast-check.ts";
 import type { Fault } from "../../../../../engine/simulator/faults.ts";
-import type { WorkloadPlan } from "../../../../cluster/scenario/workload-plan.ts";
 import { listOf } from "../../draws.ts";
 import { kubectl, session } from "../../episode.ts";
 import { delayedWatchEvents } from "../../episodes/watch-delays.ts";
+import { isJob } from "../../workloads.ts";
 import type { FeatureContext, FeatureTable } from "../feature.ts";
 import { jobRef } from "./changes.ts";
 import { anyRule, heldRequests, lateEvents, restartAfter } from "./disturbances.ts";
@@ -26,14 +26,8 @@ export const JOB_FAULT_FEATURES: FeatureTable = {
   jobEventsLate: {
     weight: 3,
     forCluster(context) {
-      const start = anyRule(
-        note.creating,
-        note.creating,
-        note.finalizerRemoved,
-        note.finalizerRemoved,
-        note.deleting,
-        note.folded,
-      );
+      const { creating, finalizerRemoved, deleting, folded } = note;
+      const start = anyRule(creating, creating, finalizerRemoved, finalizerRemoved, deleting, folded);
       const lag = lateEvents(context, start, "pods", "pods", "pods", "jobs");
       return withJobs(context, listOf(lag, 2, 4));
     },
@@ -87,10 +81,6 @@ export const JOB_FAULT_FEATURES: FeatureTable = {
     },
   },
 };
-
-function isJob({ kind }: WorkloadPlan): boolean {
-  return kind === "Job" || kind === "CronJob";
-}
 
 /** Returns a generator that adds these faults to a run, or null if the run has no Jobs for them to affect. */
 function withJobs({ plans }: FeatureContext, faults: Arbitrary<readonly (readonly Fault[])[]>) {

@@ -5,13 +5,14 @@ import { type Arbitrary, fc } from "../../../../../engine/harness/suite/fast-che
 import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
 import type { WorkloadPlan } from "../../../../cluster/scenario/workload-plan.ts";
 import { listOf } from "../../draws.ts";
-import { episodeStart, kubectl, objectRef, session, workloadRef } from "../../episode.ts";
+import { episodeStart, firstPodOf, kubectl, objectRef, session, workloadRef } from "../../episode.ts";
 import { delayedWatchEvents } from "../../episodes/watch-delays.ts";
-import { IMAGES, manifestsOf } from "../../workloads.ts";
-import { controllerSettings, type FeatureContext, type FeatureTable } from "../feature.ts";
+import { IMAGES, manifest, manifestsOf } from "../../workloads.ts";
+import { controllerSettings, type FeatureContext, type FeatureTable, setting } from "../feature.ts";
 import { jobRef, pauseMs, specChanges, suspensions, whileJobsRun } from "./changes.ts";
 import { anyRule, withTimeouts } from "./disturbances.ts";
 import { JOB_FAULT_FEATURES } from "./job-faults.ts";
+import { propagation } from "../../operations.ts";
 
 const JOBS = ["Job", "CronJob"] as const;
 
@@ -48,13 +49,10 @@ export const JOB_FEATURES: FeatureTable = {
   finishedPodsDeleted: {
     kinds: JOBS,
     weight: 1.5,
-    forWorkload: ({ name, namespace, kind }) =>
+    forWorkload: (plan) =>
       fc.tuple(listOf(anyRule(note.finalizerRemoved, note.folded), 2, 4), session).map(([starts, session]) => ({
-        job: kind === "Job" ? { completions: 2, parallelism: 1 } : {},
-        workload: starts.map((start) => ({
-          ...kubectl.delete(0, session, objectRef("pods", namespace, `${name}-*`)),
-          ...start,
-        })),
+        job: plan.kind === "Job" ? { completions: 2, parallelism: 1 } : {},
+        workload: starts.map((start) => kubectl.delete(0, session, firstPodOf(plan), start)),
       })),
   },
   jobPrograms: {
@@ -82,31 +80,24 @@ export const JOB_FEATURES: FeatureTable = {
     kinds: JOBS,
     weight: 3,
     groups: ["image"],
-    forWorkload: (plan, context) =>
-      fc
-        .tuple(
-          slowProgram,
-          podDeletions(plan, context, plan.kind === "Job" ? int(3500, 6500) : int(7000, 16_000)),
-          mostly(true),
-        )
-        .map(([program, workload, waits]) => ({
-          container: { image: program.image },
-          pod: { terminationGracePeriodSeconds: 3 },
-          job: { completions: 2, parallelism: 2, ...(waits && { podReplacementPolicy: "Failed" }) },
-          system: { images: [program], ...VISIBLE_BACKOFF },
-          workload,
-        })),
+    forWorkload(plan, context) {
+      const deletions = podDeletions(plan, context, plan.kind === "Job" ? int(3500, 6500) : int(7000, 16_000));
+      return fc.tuple(slowProgram, deletions, mostly(true)).map(([program, workload, waits]) => ({
+        container: { image: program.image },
+        pod: { terminationGracePeriodSeconds: 3 },
+        job: { completions: 2, parallelism: 2, ...(waits && { podReplacementPolicy: "Failed" }) },
+        system: { images: [program], ...VISIBLE_BACKOFF },
+        workload,
+      }));
+    },
   },
   backoffLimit: {
     kinds: JOBS,
     weight: 0.8,
-    forWorkload: (plan, context) =>
-      withChanges(
-        plan,
-        context,
-        fc.record({ backoffLimit: int(0, 3) }),
-        listOf(fc.record({ backoffLimit: int(0, 3) }), 0, 1),
-      ),
+    forWorkload(plan, context) {
+      const limit = fc.record({ backoffLimit: int(0, 3) });
+      return withChanges(plan, context, limit, listOf(limit, 0, 1));
+    },
   },
   jobDeadline: {
     kinds: JOBS,
@@ -208,8 +199,7 @@ export const JOB_FEATURES: FeatureTable = {
   managedBy: {
     kinds: JOBS,
     weight: 0.25,
-    forWorkload: () =>
-      fc.constantFrom(JOB_CONTROLLER_NAME, "example.com/queue").map((managedBy) => ({ job: { managedBy } })),
+    forWorkload: () => setting("job", "managedBy", JOB_CONTROLLER_NAME, "example.com/queue"),
   },
   manualSelector: {
     kinds: ["Job"],
@@ -330,7 +320,6 @@ function podDeletions({ name, namespace }: WorkloadPlan, { chaosMs }: FeatureCon
  */
 function deletedBeforeItsSync(original: WorkloadPlan, context: FeatureContext) {
   const plan = { ...original, name: `brief-${original.name}` };
-  const pod = objectRef("pods", plan.namespace, `${plan.name}-*`);
   const propagation = fc.constantFrom("Background", "Background", "Background", "Foreground", "Orphan");
   return fc
     .tuple(episodeStart(context), int(1100, 2500), int(100, 900), propagation, session, mostly(true))
@@ -338,8 +327,8 @@ function deletedBeforeItsSync(original: WorkloadPlan, context: FeatureContext) {
       faults: isLate ? delayedWatchEvents(context.cast, "jobs", { atMs: atMs + podMs }, 3500) : [],
       workload: [
         kubectl.apply(atMs, session, manifestsOf(plan)),
-        kubectl.delete(atMs + podMs, session, pod),
-        { ...kubectl.delete(atMs + podMs + jobMs, session, workloadRef(plan)), propagation },
+        kubectl.delete(atMs + podMs, session, firstPodOf(plan)),
+        kubectl.delete(atMs + podMs + jobMs, session, workloadRef(plan), { propagation }),
       ],
     }));
 }
@@ -350,16 +339,11 @@ function deletedBeforeItsSync(original: WorkloadPlan, context: FeatureContext) {
  */
 function podsRefused({ name, namespace }: WorkloadPlan, context: FeatureContext) {
   const quota = objectRef("resourcequotas", namespace, `pods-of-${name}`);
+  const quotaOf = (pods: string) =>
+    manifest("v1", "ResourceQuota", namespace, quota.name, { spec: { hard: { pods }, scopes: ["Terminating"] } });
   return fc.tuple(int(0, 2), whileJobsRun(context), session).map(([pods, atMs, session]) => ({
     pod: { activeDeadlineSeconds: 3000 },
-    objects: [
-      {
-        apiVersion: "v1",
-        kind: "ResourceQuota",
-        metadata: { name: quota.name, namespace },
-        spec: { hard: { pods: `${pods}` }, scopes: ["Terminating"] },
-      },
-    ],
+    objects: [quotaOf(`${pods}`)],
     workload: [kubectl.delete(atMs, session, quota)],
   }));
 }
@@ -417,16 +401,14 @@ export function failurePolicy(...moreActions: string[]): Arbitrary<ManifestSpec>
 
 /** With a selector of its own, a Job releases pods that lose a label, and adopts those of its predecessor. */
 function manualSelector(plan: WorkloadPlan, context: FeatureContext) {
-  const { name, namespace } = plan;
-  const labels = { "example.com/job": name };
+  const labels = { "example.com/job": plan.name };
   const patch = { job: { manualSelector: true, selector: { matchLabels: labels } }, podMetadata: { labels } };
-  const pod = objectRef("pods", namespace, `${name}-*`);
   return fc.tuple(whileJobsRun(context), session, fc.boolean()).map(([atMs, session, releases]) => ({
     ...patch,
     workload: releases
-      ? [kubectl.label(atMs, session, pod, { "example.com/job": "none" })]
+      ? [kubectl.label(atMs, session, firstPodOf(plan), { "example.com/job": "none" })]
       : [
-          { ...kubectl.delete(atMs, session, workloadRef(plan), { wait: true }), propagation: "Orphan" as const },
+          kubectl.delete(atMs, session, workloadRef(plan), { wait: true, propagation: "Orphan" }),
           kubectl.apply(atMs, session, manifestsOf({ ...plan, patches: [patch] })),
         ],
   }));

@@ -4,15 +4,42 @@ import { type Arbitrary, fc } from "../../../../../engine/harness/suite/fast-che
 import type { ClusterOperation } from "../../../../cluster/scenario/operations.ts";
 import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
 import { listOf } from "../../draws.ts";
-import { type ClusterEpisodeContext, episodeStart, kubectl, objectRef } from "../../episode.ts";
-import { PERTURBATION_KINDS, perturbationOf } from "../../episodes/perturbed-changes.ts";
+import { type ClusterEpisodeContext, episodeStart, kubectl, type ObjectRef, type OptionsOf } from "../../episode.ts";
+import { type Component, PERTURBATION_KINDS, perturbationOf } from "../../episodes/perturbed-changes.ts";
 import { IMAGES } from "../../workloads.ts";
 import type { ClusterPart, Feature, FeatureContext, FeatureTable } from "../feature.ts";
 
-export type ObjectRef = ReturnType<typeof objectRef>;
-
-/** A user's action: returns its operations, given the time at which it starts. */
+/** A user's action: returns its operations, given the time at which it starts. The builders below use session 0. */
 export type Action = (atMs: number) => readonly ClusterOperation[];
+
+export function applying(...manifests: readonly ManifestSpec[]): Action {
+  return (atMs) => [kubectl.apply(atMs, 0, manifests)];
+}
+
+export function deleting(object: ObjectRef, options: OptionsOf<"delete"> = {}): Action {
+  return (atMs) => [kubectl.delete(atMs, 0, object, options)];
+}
+
+export function patching(object: ObjectRef, patch: object, options: OptionsOf<"patch"> = {}): Action {
+  return (atMs) => [kubectl.patch(atMs, 0, object, patch as ManifestSpec, options)];
+}
+
+export function reporting(object: ObjectRef, status: object): Action {
+  return patching(object, { status }, { subresource: "status" });
+}
+
+export function labelling(object: ObjectRef, values: Record<string, string>): Action {
+  return (atMs) => [kubectl.label(atMs, 0, object, values)];
+}
+
+/** Combines actions into one. Their operations have the same time, and run in order. */
+export function inARow(...actions: readonly Action[]): Action {
+  return (atMs) => actions.flatMap((act) => act(atMs));
+}
+
+export function inSession(session: number, operations: readonly ClusterOperation[]): readonly ClusterOperation[] {
+  return operations.map((operation) => ({ ...operation, session }));
+}
 
 /**
  * Generates the time between two actions. After a short gap, an action races with the controllers' reaction to the
@@ -21,12 +48,12 @@ export type Action = (atMs: number) => readonly ClusterOperation[];
 const gapMs = fc.constantFrom(0, 5, 30, 300, 1000, 1000, 2500, 5000);
 
 /** Generates the operations of these actions, in order and with random gaps, starting at `startMs`. */
-export function sequence(startMs: number, actions: readonly Action[]): Arbitrary<readonly ClusterOperation[]> {
+export function sequence(startMs: number, session: number, actions: readonly Action[]) {
   return fc.tuple(...actions.map(() => gapMs)).map((gaps) => {
     let atMs = startMs;
     return actions.flatMap((act, i) => {
       atMs += gaps[i]!;
-      return act(atMs);
+      return inSession(session, act(atMs));
     });
   });
 }
@@ -35,30 +62,9 @@ export function sequence(startMs: number, actions: readonly Action[]): Arbitrary
  * Generates the operations of between `count / 2` and `count` user actions, which run one after another from a random
  * start time.
  */
-export function timeline(
-  context: ClusterEpisodeContext,
-  action: Arbitrary<Action>,
-  count: number,
-): Arbitrary<readonly ClusterOperation[]> {
+export function timeline(context: ClusterEpisodeContext, session: number, action: Arbitrary<Action>, count: number) {
   const actions = listOf(action, Math.ceil(count / 2), count);
-  return fc.tuple(episodeStart(context, count * 1500), actions).chain(([startMs, drawn]) => sequence(startMs, drawn));
-}
-
-/**
- * Merges the objects, operations and faults of several parts into one part. The parts must not have `system` settings.
- */
-export function joined(parts: readonly Arbitrary<ClusterPart>[]): Arbitrary<ClusterPart> {
-  return fc.tuple(...parts).map((drawn) => ({
-    objects: drawn.flatMap(({ objects = [] }) => objects),
-    workload: drawn.flatMap(({ workload = [] }) => workload),
-    faults: drawn.flatMap(({ faults = [] }) => faults),
-  }));
-}
-
-/** The controller manager's writes, each as verb and resource, and the resources that it watches. */
-interface ControllerWork {
-  readonly writes: readonly string[];
-  readonly watches: readonly string[];
+  return fc.tuple(episodeStart(context, count * 1500), actions).chain(([atMs, all]) => sequence(atMs, session, all));
 }
 
 const OF_MANAGER = PERTURBATION_KINDS.filter((kind) => kind !== "nodeRestart" && kind !== "runtimeRestart");
@@ -66,8 +72,10 @@ const OF_MANAGER = PERTURBATION_KINDS.filter((kind) => kind !== "nodeRestart" &&
 /**
  * Wraps each cluster feature so that it also gets up to two perturbations of the controller manager, timed to coincide
  * with the feature's actions.
+ *
+ * @param work the writes and watches of the controllers that the features concern
  */
-export function perturbed(work: ControllerWork, features: FeatureTable): FeatureTable {
+export function perturbed(work: Omit<Component, "process">, features: FeatureTable): FeatureTable {
   const withFaults = (part: ClusterPart, context: FeatureContext): Arbitrary<ClusterPart> => {
     const { workload = [], faults = [] } = part;
     const times = [...workload, ...faults].map(({ atMs }) => atMs).filter((atMs) => atMs < context.chaosMs);
@@ -78,17 +86,14 @@ export function perturbed(work: ControllerWork, features: FeatureTable): Feature
       .chain((atMs) => perturbationOf(component, Math.max(0, atMs - 1), context, OF_MANAGER));
     return listOf(one, 0, 2).map((more) => ({ ...part, faults: [...faults, ...more.flat()] }));
   };
-  return Object.fromEntries(
-    Object.entries(features).map(([name, feature]): [string, Feature] => [
-      name,
-      "kinds" in feature
-        ? feature
-        : {
-            ...feature,
-            forCluster: (context) => feature.forCluster(context)?.chain((part) => withFaults(part, context)) ?? null,
-          },
-    ]),
-  );
+  const perturb = (feature: Feature): Feature => {
+    if ("kinds" in feature) return feature;
+    return {
+      ...feature,
+      forCluster: (context) => feature.forCluster(context)?.chain((part) => withFaults(part, context)) ?? null,
+    };
+  };
+  return Object.fromEntries(Object.entries(features).map(([name, feature]) => [name, perturb(feature)]));
 }
 
 /** A finalizer that no controller in the cluster handles. A user removes it. */
@@ -103,8 +108,6 @@ export function release(atMs: number, session: number, object: ObjectRef, finali
   return { kind: "patch", atMs, session, ...object, type: "strategic", patch };
 }
 
-export const propagation = fc.constantFrom("Background", "Foreground", "Orphan");
-
 /** A pod without a workload. */
 export function barePod(metadata: ManifestSpec, spec: ManifestSpec = {}, image: string = IMAGES.v1): ManifestSpec {
   return {
@@ -113,8 +116,4 @@ export function barePod(metadata: ManifestSpec, spec: ManifestSpec = {}, image: 
     metadata: { namespace: "default", ...metadata },
     spec: { terminationGracePeriodSeconds: 2, containers: [{ name: "main", image }], ...spec },
   };
-}
-
-export function deletePod(atMs: number, session: number, name: string): ClusterOperation {
-  return kubectl.delete(atMs, session, objectRef("pods", "default", name));
 }

@@ -1,7 +1,9 @@
 import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
 
-/** The definition of a namespaced kind in `example.com/v1` that accepts any content. */
-export function definitionOf(kind: string): ManifestSpec {
+const ANY_CONTENT: object = { schema: { openAPIV3Schema: { type: "object" } } };
+
+/** The definition of a namespaced kind in `example.com/v1`, with further fields of that version. */
+export function definitionOf(kind: string, ofVersion = ANY_CONTENT): ManifestSpec {
   const singular = kind.toLowerCase();
   return {
     apiVersion: "apiextensions.k8s.io/v1",
@@ -11,7 +13,7 @@ export function definitionOf(kind: string): ManifestSpec {
       group: "example.com",
       scope: "Namespaced",
       names: { plural: `${singular}s`, singular, kind },
-      versions: [{ name: "v1", served: true, storage: true, schema: { openAPIV3Schema: { type: "object" } } }],
+      versions: [{ name: "v1", served: true, storage: true, ...ofVersion }],
     },
   };
 }

@@ -1,11 +1,12 @@
 import { weighted } from "../../../../../engine/generators/arbitrary.ts";
 import { fc } from "../../../../../engine/harness/suite/fast-check.ts";
 import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
+import { sampleOf } from "../../draws.ts";
 import { episodeStart, kubectl, objectRef } from "../../episode.ts";
-import { IMAGES } from "../../workloads.ts";
+import { IMAGES, namespaceManifest } from "../../workloads.ts";
 import { heldRequests } from "../batch/disturbances.ts";
 import { controllerSettings, type FeatureTable } from "../feature.ts";
-import { type Action, barePod, HOLD, release } from "./actions.ts";
+import { barePod, deleting, HOLD, inSession, patching, release } from "./actions.ts";
 import { definitionOf } from "./definitions.ts";
 
 const SESSION = 1;
@@ -39,10 +40,6 @@ const failingRequest = fc.constantFrom(
   "deletecollection configmaps",
 );
 
-function namespaceWith(finalizers: readonly string[]): ManifestSpec {
-  return { apiVersion: "v1", kind: "Namespace", metadata: { name: NAMESPACE }, spec: { finalizers } };
-}
-
 /** Features of namespaces, and of what is in them. */
 export const NAMESPACE_FEATURES: FeatureTable = {
   /**
@@ -66,7 +63,7 @@ export const NAMESPACE_FEATURES: FeatureTable = {
           failing: fc.option(failingRequest, { freq: 2 }),
         })
         .map(({ atMs, contents, held, heldMs, lateMs, finalizers, isCustom, finalizerEstimateSeconds, failing }) => {
-          const namespace = namespaceWith(finalizers);
+          const namespace = namespaceManifest(NAMESPACE, { spec: { finalizers } });
           const objects = contents.map(([resource, manifest]) =>
             held.includes(resource) ? { ...manifest, metadata: { ...metadata, finalizers: [HOLD] } } : manifest,
           );
@@ -95,22 +92,17 @@ export const NAMESPACE_FEATURES: FeatureTable = {
     weight: 1.2,
     forCluster: (context) => {
       const certificate = objectRef("configmaps", "default", "kube-root-ca.crt");
-      const actions = fc.shuffledSubarray<Action>(
-        [
-          (atMs) => [kubectl.delete(atMs, SESSION, certificate)],
-          (atMs) => [kubectl.patch(atMs, SESSION, certificate, { data: { "ca.crt": "another" } })],
-        ],
-        { minLength: 2 },
-      );
+      const actions = sampleOf([deleting(certificate), patching(certificate, { data: { "ca.crt": "another" } })], 2);
       const system = controllerSettings({
         serviceaccount: {},
         "root-ca-certificate-publisher": { authority: "certificate" },
         namespace: OTHER_CONTENTS,
       });
       // Leave time after each change, because the next change could trigger its repair and so hide a bug.
-      return fc
-        .tuple(episodeStart(context, 10_000), actions)
-        .map(([atMs, drawn]) => ({ system, workload: drawn.flatMap((act, i) => act(atMs + i * 4000)) }));
+      return fc.tuple(episodeStart(context, 10_000), actions).map(([atMs, drawn]) => ({
+        system,
+        workload: drawn.flatMap((act, i) => inSession(SESSION, act(atMs + i * 4000))),
+      }));
     },
   },
 };

@@ -7,15 +7,13 @@ import {
 import { weighted } from "../../../../../engine/generators/arbitrary.ts";
 import { onSend, outage } from "../../../../../engine/generators/episode.ts";
 import { type Arbitrary, fc } from "../../../../../engine/harness/suite/fast-check.ts";
-import { anyNode, episodeStart, kubectl, objectRef } from "../../episode.ts";
+import { anyNode, episodeStart, kubectl, nodeRef, objectRef, podRef } from "../../episode.ts";
 import { delayedWatchEvents } from "../../episodes/watch-delays.ts";
 import { IMAGES } from "../../workloads.ts";
-import { type ClusterPart, controllerSettings, type FeatureContext, type FeatureTable } from "../feature.ts";
-import { barePod, deletePod, HOLD, joined, release } from "./actions.ts";
+import { type ClusterPart, controllerSettings, type FeatureContext, type FeatureTable, joined } from "../feature.ts";
+import { barePod, HOLD, release } from "./actions.ts";
 
 const SESSION = 2;
-
-const nodeRef = (name: string) => objectRef("nodes", "", name);
 
 /**
  * Generates how long a node is lost: from somewhat less than the node grace period, to long enough for its pods to be
@@ -66,16 +64,11 @@ function thresholdsNear(lost: number, size: number) {
   });
 }
 
+const OUT_OF_SERVICE = { key: OUT_OF_SERVICE_TAINT, value: "nodeshutdown", effect: "NoExecute" } as const;
+
 /** A node shuts down, and a person declares it to be out of service after a while. */
 export function outOfService({ chaosMs }: FeatureContext, node: string, atMs: number, afterMs: number) {
-  const taint = {
-    kind: "taint",
-    session: SESSION,
-    node,
-    key: OUT_OF_SERVICE_TAINT,
-    value: "nodeshutdown",
-    effect: "NoExecute",
-  } as const;
+  const taint = { kind: "taint", session: SESSION, node, ...OUT_OF_SERVICE } as const;
   return {
     faults: [outage("crash", { atMs }, node, chaosMs)],
     workload: [
@@ -97,7 +90,7 @@ function unscheduledPod(context: FeatureContext, name: string): Arbitrary<Cluste
   return episodeStart(context, 10_000).map((atMs) => ({
     workload: [
       kubectl.apply(atMs, SESSION, [pod]),
-      deletePod(atMs, SESSION, name),
+      kubectl.delete(atMs, SESSION, podRef(name)),
       release(context.chaosMs, SESSION, objectRef("pods", "default", name)),
     ],
   }));
@@ -114,14 +107,8 @@ function podOfAbsentNode(context: FeatureContext, name: string): Arbitrary<Clust
     const creation = kubectl.apply(atMs, SESSION, [barePod({ name }, { nodeName: "absent" })]);
     if (!comes) return { workload: [creation] };
     const comesAt = atMs + graceMs;
-    return {
-      workload: [
-        creation,
-        kubectl.apply(comesAt, SESSION, [node]),
-        kubectl.delete(chaosMs, SESSION, nodeRef("absent")),
-      ],
-      faults: delayedWatchEvents(cast, "nodes", { atMs: comesAt }, graceMs),
-    };
+    const life = [kubectl.apply(comesAt, SESSION, [node]), kubectl.delete(chaosMs, SESSION, nodeRef("absent"))];
+    return { workload: [creation, ...life], faults: delayedWatchEvents(cast, "nodes", { atMs: comesAt }, graceMs) };
   });
 }
 

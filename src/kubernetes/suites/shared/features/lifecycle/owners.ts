@@ -1,16 +1,18 @@
+import { resourceOfKind } from "../../../../../../models/machinery/resources.ts";
 import { mostly, weighted } from "../../../../../engine/generators/arbitrary.ts";
 import { onSend, outage } from "../../../../../engine/generators/episode.ts";
 import { type Arbitrary, fc } from "../../../../../engine/harness/suite/fast-check.ts";
 import type { Fault } from "../../../../../engine/simulator/faults.ts";
-import type { ClusterOperation } from "../../../../cluster/scenario/operations.ts";
 import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
 import { WORKLOAD_KINDS } from "../../../../cluster/scenario/workload-plan.ts";
 import { listOf, mixture, oneIn } from "../../draws.ts";
-import { episodeStart, kubectl, objectRef, workloadRef } from "../../episode.ts";
+import { episodeStart, kubectl, type ObjectRef, objectRef, workloadRef } from "../../episode.ts";
 import { delayedWatchEvents } from "../../episodes/watch-delays.ts";
+import { propagation } from "../../operations.ts";
 import { overlay } from "../../overlay.ts";
-import type { ClusterPart, FeatureContext, FeatureTable } from "../feature.ts";
-import { type Action, hold, joined, type ObjectRef, propagation, release, sequence } from "./actions.ts";
+import { manifest } from "../../workloads.ts";
+import { type ClusterPart, type FeatureContext, type FeatureTable, joined } from "../feature.ts";
+import { type Action, applying, deleting, hold, labelling, patching, release, sequence } from "./actions.ts";
 
 /** A member of an ownership graph: an object that can own others, and be owned. */
 export interface Member {
@@ -21,12 +23,9 @@ export interface Member {
 /** The kubectl session for adding and removing finalizers. Sharing one keeps those operations in order. */
 const SESSION = 0;
 
-function member(kind: string, namespace: string, name: string, fields: ManifestSpec = {}): Member {
-  const metadata = namespace === "" ? { name } : { name, namespace };
-  return {
-    ref: objectRef(`${kind.toLowerCase()}s`, namespace, name),
-    manifest: { apiVersion: "v1", kind, metadata, ...fields },
-  };
+export function member(apiVersion: string, kind: string, namespace: string, name: string, fields: object = {}): Member {
+  const ref = objectRef(resourceOfKind(apiVersion, kind).name, namespace, name);
+  return { ref, manifest: manifest(apiVersion, kind, namespace, name, fields) };
 }
 
 const UNUSED_VOLUME = {
@@ -42,10 +41,10 @@ const UNUSED_VOLUME = {
  */
 export function anyMember(name: string, isRoot: boolean): Arbitrary<Member> {
   const plain = weighted(
-    [isRoot ? 6 : 18, member("ConfigMap", "default", name)],
-    [isRoot ? 12 : 2, member("Secret", "default", name)],
-    [1, member("ConfigMap", "kube-public", name)],
-    [1, member("PersistentVolume", "", name, { spec: UNUSED_VOLUME })],
+    [isRoot ? 6 : 18, member("v1", "ConfigMap", "default", name)],
+    [isRoot ? 12 : 2, member("v1", "Secret", "default", name)],
+    [1, member("v1", "ConfigMap", "kube-public", name)],
+    [1, member("v1", "PersistentVolume", "", name, { spec: UNUSED_VOLUME })],
   );
   return fc
     .tuple(plain, weighted<readonly string[]>([10, []], [1, ["orphan"]], [1, ["foregroundDeletion"]]))
@@ -82,12 +81,12 @@ function ownersFor(members: readonly Member[], at: number): Arbitrary<readonly M
   );
 }
 
-function setOwners(atMs: number, session: number, { ref }: Member, owners: readonly ManifestSpec[]): ClusterOperation {
-  return kubectl.patch(atMs, session, ref, { metadata: { ownerReferences: owners.length === 0 ? null : owners } });
+function settingOwners({ ref }: Member, owners: readonly ManifestSpec[]): Action {
+  return patching(ref, { metadata: { ownerReferences: owners.length === 0 ? null : owners } });
 }
 
 function deletionOf({ ref }: Member): Arbitrary<Action> {
-  return propagation.map((policy) => (atMs) => [{ ...kubectl.delete(atMs, SESSION, ref), propagation: policy }]);
+  return propagation.map((policy) => deleting(ref, { propagation: policy }));
 }
 
 function graphAction(members: readonly Member[]): Arbitrary<Action> {
@@ -95,12 +94,9 @@ function graphAction(members: readonly Member[]): Arbitrary<Action> {
     const one = members[at]!;
     return fc.oneof(
       deletionOf(one),
-      ownersFor(members, at).map(
-        (owners): Action =>
-          (atMs) => [setOwners(atMs, SESSION, one, owners)],
-      ),
+      ownersFor(members, at).map((owners) => settingOwners(one, owners)),
       fc.constantFrom<Action>(
-        (atMs) => [kubectl.apply(atMs, SESSION, [one.manifest])],
+        applying(one.manifest),
         (atMs) => [hold(atMs, SESSION, one.ref)],
         (atMs) => [release(atMs, SESSION, one.ref)],
       ),
@@ -117,12 +113,9 @@ function rivalOf({ cast }: FeatureContext, members: readonly Member[]) {
     const detail = "apiCall delete configmaps";
     const on = onSend("managerLeader", detail, 1, "before");
     const others = members.filter((one) => one !== owner).slice(-3);
-    const workload = others.map((one, i) => ({
-      ...(adopts
-        ? setOwners(atMs, i + 1, one, [referenceTo(owner, true)])
-        : kubectl.label(atMs, i + 1, one.ref, { seen: "yes" })),
-      on,
-    }));
+    const changeOf = (one: Member) =>
+      adopts ? settingOwners(one, [referenceTo(owner, true)]) : labelling(one.ref, { seen: "yes" });
+    const workload = others.map((one, i) => ({ ...changeOf(one)(atMs)[0]!, session: i + 1, on }));
     const faults = cast.apiServers.map(
       (to): Fault => ({ kind: "clog", atMs, on, from: "managerLeader", to, messages: [detail], durationMs: 300 }),
     );
@@ -155,17 +148,16 @@ export function family(context: FeatureContext, name: string, draw = anyMember):
     .chain(([members, atMs, target]) => {
       const deletions = listOf(deletionOf(members[target]!), 1, 2);
       // The first dependent stops blocking the deletion, or leaves its owner.
-      const retreat = fc.constantFrom([], [referenceTo(members[target]!, false)]).map(
-        (owners): Action =>
-          (at) => [setOwners(at, SESSION, members[target + 1]!, owners)],
-      );
+      const retreat = fc
+        .constantFrom([], [referenceTo(members[target]!, false)])
+        .map((owners) => settingOwners(members[target + 1]!, owners));
       const others = listOf(fc.oneof(graphAction(members), retreat), 0, 2);
       const actions = fc.tuple(deletions, others).map((lists) => lists.flat());
       return fc
         .record({
           owners: fc.tuple(...members.map((_, at) => ownersFor(members, at))),
           held: fc.tuple(...members.map(() => weighted([2, false], [1, true]))),
-          changes: actions.chain((drawn) => sequence(atMs + 1, drawn)),
+          changes: actions.chain((drawn) => sequence(atMs + 1, SESSION, drawn)),
           view: viewFaults(context, atMs),
           rival: oneIn(4, rivalOf(context, members), null),
         })
@@ -175,9 +167,7 @@ export function family(context: FeatureContext, name: string, draw = anyMember):
           return {
             objects: members.map(({ manifest }) => manifest),
             workload: [
-              ...members.flatMap((one, at) =>
-                owners[at]!.length === 0 ? [] : setOwners(atMs, SESSION, one, owners[at]!),
-              ),
+              ...members.flatMap((one, at) => (owners[at]!.length === 0 ? [] : settingOwners(one, owners[at]!)(atMs))),
               ...members.flatMap(({ ref }, at) => (held[at] ? hold(atMs, SESSION, ref) : [])),
               ...changes,
               ...workload,
@@ -193,17 +183,14 @@ export function family(context: FeatureContext, name: string, draw = anyMember):
 function strays(context: FeatureContext): Arbitrary<ClusterPart> {
   const ownerReferences = [{ apiVersion: "v1", kind: "Secret", name: "absent", uid: "absent-owner" }];
   const members = [
-    member("PersistentVolume", "", "stray", { spec: UNUSED_VOLUME }),
-    member("ConfigMap", "default", "stray"),
-    member("ConfigMap", "kube-public", "stray"),
+    member("v1", "PersistentVolume", "", "stray", { spec: UNUSED_VOLUME }),
+    member("v1", "ConfigMap", "default", "stray"),
+    member("v1", "ConfigMap", "kube-public", "stray"),
   ];
-  const creations = members.map(
-    ({ manifest }): Action =>
-      (atMs) => [kubectl.apply(atMs, SESSION, [overlay(manifest, { metadata: { ownerReferences } })])],
-  );
+  const creations = members.map(({ manifest }) => applying(overlay(manifest, { metadata: { ownerReferences } })));
   return fc
     .tuple(episodeStart(context), fc.shuffledSubarray(creations, { minLength: 2 }))
-    .chain(([atMs, drawn]) => sequence(atMs, drawn))
+    .chain(([atMs, drawn]) => sequence(atMs, SESSION, drawn))
     .map((workload) => ({ workload }));
 }
 
@@ -240,10 +227,9 @@ export const OWNER_FEATURES: FeatureTable = {
         })
         .map(({ atMs, policies, gapMs, heldMs }) => {
           const ref = workloadRef(plan);
-          const deletions = policies.map((policy, i) => ({
-            ...kubectl.delete(atMs + i * gapMs, SESSION, ref),
-            propagation: policy,
-          }));
+          const deletions = policies.map((propagation, i) =>
+            kubectl.delete(atMs + i * gapMs, SESSION, ref, { propagation }),
+          );
           const releasedAt = Math.min(context.chaosMs, atMs + heldMs);
           return { workload: [hold(atMs, SESSION, ref), ...deletions, release(releasedAt, SESSION, ref)] };
         }),

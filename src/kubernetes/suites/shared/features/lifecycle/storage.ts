@@ -9,10 +9,10 @@ import { outage } from "../../../../../engine/generators/episode.ts";
 import { type Arbitrary, fc } from "../../../../../engine/harness/suite/fast-check.ts";
 import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
 import { oneIn } from "../../draws.ts";
-import { anyNode, episodeStart, kubectl, objectRef } from "../../episode.ts";
-import { IMAGES } from "../../workloads.ts";
-import { type ClusterPart, controllerSettings, type FeatureContext, type FeatureTable } from "../feature.ts";
-import { type Action, barePod, deletePod, joined, type ObjectRef, release, sequence, timeline } from "./actions.ts";
+import { anyNode, episodeStart, kubectl, nodeRef, objectRef, podRef } from "../../episode.ts";
+import { IMAGES, storageClass } from "../../workloads.ts";
+import { type ClusterPart, controllerSettings, type FeatureContext, type FeatureTable, joined } from "../feature.ts";
+import { type Action, barePod, deleting, inSession, patching, release, sequence, timeline } from "./actions.ts";
 import { outOfService } from "./nodes.ts";
 
 const SESSION = 1;
@@ -38,10 +38,6 @@ function claimOf(name: string, spec: ManifestSpec): ManifestSpec {
 function volumeOf(name: string, spec: ManifestSpec, metadata: ManifestSpec = {}): ManifestSpec {
   const csi = { driver: DRIVER, volumeHandle: name };
   return { apiVersion: "v1", kind: "PersistentVolume", metadata: { name, ...metadata }, spec: { ...spec, csi } };
-}
-
-function classOf(name: string, fields: ManifestSpec): ManifestSpec {
-  return { apiVersion: "storage.k8s.io/v1", kind: "StorageClass", metadata: { name }, ...fields };
 }
 
 function podWith(name: string, claimName: string, spec: ManifestSpec, image: string): ManifestSpec {
@@ -90,19 +86,15 @@ const poolClaim = (name: string, storageClassName = shared.storageClassName) =>
     })
     .map((spec) => claimOf(name, defined(spec)));
 
-const create =
-  (object: ManifestSpec): Action =>
-  (atMs) => [{ kind: "create", atMs, session: SESSION, objects: [object], manifests: [] }];
-
-const remove =
-  (object: ObjectRef): Action =>
-  (atMs) => [kubectl.delete(atMs, SESSION, object)];
+function creating(object: ManifestSpec): Action {
+  return (atMs) => [kubectl.create(atMs, SESSION, [object])];
+}
 
 /** Adds an object to the run: from the start, or by a later operation if `isLate` is set. */
 function arrival(context: FeatureContext, object: ManifestSpec, isLate: boolean): Arbitrary<ClusterPart> {
   if (!isLate) return fc.constant({ objects: [object] });
   return episodeStart(context, 3000, Math.floor(context.chaosMs / 2)).map((atMs) => ({
-    workload: create(object)(atMs),
+    workload: creating(object)(atMs),
   }));
 }
 
@@ -114,15 +106,14 @@ function volumeLife(context: FeatureContext, name: string, isLate: boolean): Arb
   const namespace = weighted([2, "default"], [1, "kube-public"]);
   const reserved = seldom(fc.record({ namespace, name: fc.constantFrom(...POOL_CLAIMS) }));
   const change = fc.oneof(
-    fc.constant(remove(volumeRef(name))),
-    reclaimPolicy.map(
-      (persistentVolumeReclaimPolicy): Action =>
-        (atMs) => [kubectl.patch(atMs, SESSION, volumeRef(name), { spec: { persistentVolumeReclaimPolicy } })],
-    ),
+    fc.constant(deleting(volumeRef(name))),
+    reclaimPolicy.map((policy) => patching(volumeRef(name), { spec: { persistentVolumeReclaimPolicy: policy } })),
   );
   return joined([
     reserved.chain((claimRef) => poolVolume(name, claimRef)).chain((volume) => arrival(context, volume, isLate)),
-    fc.tuple(seldom(change), episodeStart(context)).map(([act, atMs]) => ({ workload: act?.(atMs) ?? [] })),
+    fc
+      .tuple(seldom(change), episodeStart(context))
+      .map(([act, atMs]) => ({ workload: inSession(SESSION, act?.(atMs) ?? []) })),
   ]);
 }
 
@@ -140,10 +131,11 @@ function restoredVolume(context: FeatureContext, claim: string): Arbitrary<Clust
 
 /** A claim is created. It may be deleted, and then recreated under the same name. */
 function claimLife(context: FeatureContext, name: string): Arbitrary<ClusterPart> {
-  const creation = poolClaim(name).map(create);
+  const creation = poolClaim(name).map(creating);
+  const removal = deleting(claimRef(name));
   return fc
     .tuple(episodeStart(context, context.chaosMs), creation, creation, fc.integer({ min: 1, max: 3 }))
-    .chain(([atMs, first, second, steps]) => sequence(atMs, [first, remove(claimRef(name)), second].slice(0, steps)))
+    .chain(([atMs, first, second, steps]) => sequence(atMs, SESSION, [first, removal, second].slice(0, steps)))
     .map((workload) => ({ workload }));
 }
 
@@ -160,10 +152,12 @@ function usedClaim(context: FeatureContext, name: string): Arbitrary<ClusterPart
     })
     .map(({ atMs, claim, nodeName, image, claimMs, podMs }) => ({
       workload: [
-        ...create(claim)(atMs),
-        ...create(podWith(name, name, { restartPolicy: "Never", ...(nodeName !== null && { nodeName }) }, image))(atMs),
-        ...remove(claimRef(name))(atMs + claimMs),
-        deletePod(Math.min(context.chaosMs, atMs + podMs), SESSION, name),
+        kubectl.create(atMs, SESSION, [claim]),
+        kubectl.create(atMs, SESSION, [
+          podWith(name, name, { restartPolicy: "Never", ...(nodeName && { nodeName }) }, image),
+        ]),
+        kubectl.delete(atMs + claimMs, SESSION, claimRef(name)),
+        kubectl.delete(Math.min(context.chaosMs, atMs + podMs), SESSION, podRef(name)),
       ],
     }));
 }
@@ -172,7 +166,7 @@ function poolClass(context: FeatureContext, name: string, provisioner: string, v
   return fc
     .tuple(reclaimPolicy, weighted([7, false], [1, true]))
     .chain(([policy, isLate]) =>
-      arrival(context, classOf(name, { provisioner, volumeBindingMode, reclaimPolicy: policy }), isLate),
+      arrival(context, storageClass(name, { provisioner, volumeBindingMode, reclaimPolicy: policy }), isLate),
     );
 }
 
@@ -184,9 +178,9 @@ function retiredNode({ graceMs }: FeatureContext, node: string, atMs: number): C
     objects: [claimOf("unmounted", { storageClassName: "shared-disk", accessModes: ["ReadWriteOnce"], resources })],
     faults: [outage("crash", { atMs }, node, 2 * graceMs)],
     workload: [
-      ...create(visitor)(atMs + 100),
-      ...remove(objectRef("nodes", "", node))(atMs + 3000),
-      { ...kubectl.delete(atMs + 3500, SESSION, objectRef("pods", "default", "disk-user-3")), gracePeriodSeconds: 0 },
+      kubectl.create(atMs + 100, SESSION, [visitor]),
+      kubectl.delete(atMs + 3000, SESSION, nodeRef(node)),
+      kubectl.delete(atMs + 3500, SESSION, podRef("disk-user-3"), { gracePeriodSeconds: 0 }),
     ],
   };
 }
@@ -205,12 +199,13 @@ function nodeLoss(context: FeatureContext, node: string, atMs: number): Arbitrar
 }
 
 /** A pod has a disk, and a pod on another node wants it. The first one is deleted, mostly by force, or completes. */
-function diskHandover(context: FeatureContext, claim: string, [first, second]: readonly [string, string]) {
+function diskHandover(context: FeatureContext) {
+  const [first, second] = ["disk-user-1", "disk-user-2"];
   const { cast, chaosMs, graceMs } = context;
   const { nodes } = cast;
   return fc.tuple(fc.nat(nodes.length - 1), episodeStart(context, 2 * graceMs, 7000)).chain(([at, atMs]) => {
     const user = (name: string, nodeName: string | undefined, image: string) =>
-      podWith(name, claim, defined({ nodeName, restartPolicy: "Never", terminationGracePeriodSeconds: 5 }), image);
+      podWith(name, "disk", defined({ nodeName, restartPolicy: "Never", terminationGracePeriodSeconds: 5 }), image);
     return fc
       .record({
         loss: nodeLoss(context, nodes[at]!, atMs),
@@ -221,15 +216,14 @@ function diskHandover(context: FeatureContext, claim: string, [first, second]: r
       })
       .map(({ loss: { objects = [], faults = [], workload = [] }, isForced, image, next, wantedMs }): ClusterPart => {
         const deletedAt = atMs + (faults.length > 0 ? graceMs : 0);
-        const deletion = kubectl.delete(deletedAt, SESSION, objectRef("pods", "default", first));
         return {
           objects: [...objects, user(first, nodes[at], image)],
           faults,
           workload: [
             ...workload,
-            isForced ? { ...deletion, gracePeriodSeconds: 0 } : deletion,
-            ...create(user(second, next, IMAGES.v1))(Math.max(0, deletedAt + wantedMs)),
-            ...[first, second].map((name) => deletePod(chaosMs, SESSION, name)),
+            kubectl.delete(deletedAt, SESSION, podRef(first), isForced ? { gracePeriodSeconds: 0 } : {}),
+            kubectl.create(Math.max(0, deletedAt + wantedMs), SESSION, [user(second, next, IMAGES.v1)]),
+            ...[first, second].map((name) => kubectl.delete(chaosMs, SESSION, podRef(name))),
           ],
         };
       });
@@ -244,17 +238,11 @@ export const STORAGE_FEATURES: FeatureTable = {
     weight: 2,
     forWorkload: ({ name, claims }, context) => {
       if (claims === "none") return null;
-      const deletion = fc.tuple(fc.nat(1), fc.constantFrom(-1, 0)).map(
-        ([ordinal, gracePeriodSeconds]): Action =>
-          (atMs) => [
-            {
-              ...kubectl.delete(atMs, SESSION, objectRef("pods", "default", `${name}-${ordinal}`)),
-              ...(gracePeriodSeconds === 0 && { gracePeriodSeconds }),
-            },
-          ],
-      );
+      const deletion = fc
+        .tuple(fc.nat(1), fc.constantFrom({}, { gracePeriodSeconds: 0 }))
+        .map(([ordinal, options]) => deleting(podRef(`${name}-${ordinal}`), options));
       return fc
-        .tuple(attachSettings, timeline(context, deletion, 2))
+        .tuple(attachSettings, timeline(context, SESSION, deletion, 2))
         .map(([system, workload]) => ({ csi: true, system, workload }));
     },
   },
@@ -289,10 +277,14 @@ export const STORAGE_FEATURES: FeatureTable = {
           accessModes: [mode],
           resources: { requests: { storage: "1Gi" } },
         });
-        const changes = seldom(timeline(context, fc.constantFrom(remove(claimRef("disk")), create(claim)), 3));
+        const changes = seldom(
+          timeline(context, SESSION, fc.constantFrom(deleting(claimRef("disk")), creating(claim)), 3),
+        );
         return joined([
-          fc.constant({ objects: [classOf("shared-disk", { provisioner: DRIVER, reclaimPolicy: policy }), claim] }),
-          diskHandover(context, "disk", ["disk-user-1", "disk-user-2"]),
+          fc.constant({
+            objects: [storageClass("shared-disk", { provisioner: DRIVER, reclaimPolicy: policy }), claim],
+          }),
+          diskHandover(context),
           changes.map((workload = []) => ({ workload })),
         ]).map((part) => ({ ...part, system }));
       });
@@ -309,13 +301,13 @@ export const STORAGE_FEATURES: FeatureTable = {
         const claim = claimOf("by-hand", { ...common, resources: { requests: { storage: "1Gi" } } });
         const ref = volumeRef("by-hand");
         const action = fc.constantFrom<Action>(
-          create(claim),
-          create(volume),
-          remove(claimRef("by-hand")),
-          (atMs) => [kubectl.patch(atMs, SESSION, ref, { spec: { claimRef: null } })],
+          creating(claim),
+          creating(volume),
+          deleting(claimRef("by-hand")),
+          patching(ref, { spec: { claimRef: null } }),
           (atMs) => [kubectl.delete(atMs, SESSION, ref), release(atMs, SESSION, ref, VOLUME_PROTECTION_FINALIZER)],
         );
-        return timeline(context, action, 6).map((workload) => ({ objects: [volume, claim], workload }));
+        return timeline(context, SESSION, action, 6).map((workload) => ({ objects: [volume, claim], workload }));
       }),
   },
 };

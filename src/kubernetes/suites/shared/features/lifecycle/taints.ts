@@ -3,9 +3,9 @@ import { type Arbitrary, fc } from "../../../../../engine/harness/suite/fast-che
 import type { ClusterOperation } from "../../../../cluster/scenario/operations.ts";
 import { WORKLOAD_KINDS } from "../../../../cluster/scenario/workload-plan.ts";
 import { listOf, mixture } from "../../draws.ts";
-import { anyNode, episodeStart, kubectl, objectRef } from "../../episode.ts";
+import { anyNode, episodeStart, kubectl, podRef } from "../../episode.ts";
 import type { FeatureContext, FeatureTable } from "../feature.ts";
-import { type Action, barePod, deletePod, timeline } from "./actions.ts";
+import { type Action, applying, barePod, deleting, inARow, patching, timeline } from "./actions.ts";
 
 const SESSION = 3;
 export const KEYS = ["example.com/repair", "example.com/reserved"] as const;
@@ -62,7 +62,7 @@ export const TAINT_FEATURES: FeatureTable = {
     forWorkload: (_plan, context) => {
       const tolerations = fc.tuple(...KEYS.map((key) => tolerationOf(key, fc.constantFrom(null, 2, 4, 8))));
       return fc
-        .tuple(tolerations, timeline(context, taintAction(context, anyNode(context)), 1))
+        .tuple(tolerations, timeline(context, SESSION, taintAction(context, anyNode(context)), 1))
         .map(([drawn, workload]) => ({ pod: { tolerations: drawn }, workload }));
     },
   },
@@ -79,41 +79,21 @@ export const TAINT_FEATURES: FeatureTable = {
         .chain((keys) => fc.tuple(otherEffect, ...keys.map((key) => tolerationOf(key, seconds))));
       const start = episodeStart(context, context.chaosMs);
       return fc.tuple(anyNode(context), listOf(tolerations, 2, 3), start).chain(([nodeName, lists, atMs]) => {
-        const names = lists.map((_, i) => `guest-${i + 1}`);
-        const pods = names.map((name, i) => barePod({ name }, { nodeName, tolerations: lists[i] }));
-        const podAction = fc.tuple(fc.nat(pods.length - 1), fc.option(fc.nat(8), { freq: 2 })).map(
-          ([i, later]): Action =>
-            (at) => {
-              const ref = objectRef("pods", "default", names[i]!);
-              const changed = lists[i]!.map((one) =>
-                one.effect === "NoExecute" ? { ...one, tolerationSeconds: later } : one,
-              );
-              return later === null
-                ? [
-                    { ...deletePod(at, SESSION, names[i]!), gracePeriodSeconds: 0 } as ClusterOperation,
-                    kubectl.apply(at, SESSION, [pods[i]!]),
-                  ]
-                : [
-                    {
-                      kind: "patch",
-                      atMs: at,
-                      session: SESSION,
-                      ...ref,
-                      type: "merge",
-                      patch: { spec: { tolerations: withDefaults(changed) } },
-                    },
-                  ];
-            },
-        );
+        const pods = lists.map((tolerations, i) => barePod({ name: `guest-${i + 1}` }, { nodeName, tolerations }));
+        const podAction = fc.tuple(fc.nat(pods.length - 1), fc.option(fc.nat(8), { freq: 2 })).map(([i, later]) => {
+          const ref = podRef(`guest-${i + 1}`);
+          if (later === null) return inARow(deleting(ref, { gracePeriodSeconds: 0 }), applying(pods[i]!));
+          const changed = lists[i]!.map((one) =>
+            one.effect === "NoExecute" ? { ...one, tolerationSeconds: later } : one,
+          );
+          return patching(ref, { spec: { tolerations: [...changed, ...DEFAULT_TOLERATIONS] } });
+        });
         const onNode = taintAction(context, fc.constant(nodeName));
-        const newcomer = fc.tuple(onNode, tolerations).map(
-          ([taints, list]): Action =>
-            (at) => [
-              ...taints(at),
-              kubectl.apply(at + 100, SESSION, [barePod({ name: `guest-at-${at}` }, { nodeName, tolerations: list })]),
-            ],
-        );
-        return timeline(context, fc.oneof(onNode, newcomer, podAction), 5).map((changes) => ({
+        const newcomer: Arbitrary<Action> = fc.tuple(onNode, tolerations).map(([taints, list]) => (at) => {
+          const pod = barePod({ name: `guest-at-${at}` }, { nodeName, tolerations: list });
+          return [...taints(at), kubectl.apply(at + 100, SESSION, [pod])];
+        });
+        return timeline(context, SESSION, fc.oneof(onNode, newcomer, podAction), 5).map((changes) => ({
           workload: [kubectl.apply(Math.min(atMs, changes[0]!.atMs), SESSION, pods), ...changes],
         }));
       });
@@ -122,15 +102,12 @@ export const TAINT_FEATURES: FeatureTable = {
 };
 
 /**
- * Adds the default tolerations that admission may have given the pod. An updated list must include them, because
- * tolerations cannot be removed.
+ * The default tolerations that admission may have given a pod. An updated list must include them, because tolerations
+ * cannot be removed.
  */
-function withDefaults(tolerations: readonly object[]): readonly object[] {
-  const added = [NOT_READY_TAINT, UNREACHABLE_TAINT].map((key) => ({
-    key,
-    operator: "Exists",
-    effect: "NoExecute",
-    tolerationSeconds: 300,
-  }));
-  return [...tolerations, ...added];
-}
+const DEFAULT_TOLERATIONS = [NOT_READY_TAINT, UNREACHABLE_TAINT].map((key) => ({
+  key,
+  operator: "Exists",
+  effect: "NoExecute",
+  tolerationSeconds: 300,
+}));

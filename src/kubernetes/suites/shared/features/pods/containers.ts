@@ -1,10 +1,10 @@
 import { milliValue } from "../../../../../../models/machinery/quantity.ts";
 import { type Arbitrary, fc } from "../../../../../engine/harness/suite/fast-check.ts";
 import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
-import { WORKLOAD_KINDS, type WorkloadPlan } from "../../../../cluster/scenario/workload-plan.ts";
-import { listOf, someOf } from "../../draws.ts";
+import { WORKLOAD_KINDS } from "../../../../cluster/scenario/workload-plan.ts";
+import { listOf, rarely, someOf, together } from "../../draws.ts";
 import { commandHook, hooks, probeFailures, probes, RARE_IMAGES, readinessProbe } from "../../pods/parts.ts";
-import { IMAGES } from "../../workloads.ts";
+import { IMAGES, isJob } from "../../workloads.ts";
 import { type FeatureTable, SERVING_KINDS } from "../feature.ts";
 
 /**
@@ -14,10 +14,6 @@ import { type FeatureTable, SERVING_KINDS } from "../feature.ts";
 const PATIENCE_SECONDS = 3;
 
 const resources = fc.constantFrom("10m", "50m", "200m").map((cpu) => ({ requests: { cpu, memory: "32Mi" } }));
-
-function isJob({ kind }: WorkloadPlan): boolean {
-  return kind === "Job" || kind === "CronJob";
-}
 
 /** Generates one or two containers, named `<prefix>-1` and `<prefix>-2`. */
 function oneOrTwo(prefix: string, container: Arbitrary<ManifestSpec>): Arbitrary<readonly ManifestSpec[]> {
@@ -34,13 +30,12 @@ function replacing(drawn: ManifestSpec): ManifestSpec {
   );
 }
 
-const sidecar = fc
-  .tuple(
-    fc.record({ image: fc.constantFrom(IMAGES.v1, IMAGES.slow, IMAGES.flaky, IMAGES.stubborn), resources }),
-    fc.oneof(fc.constant({}), probes(PATIENCE_SECONDS)),
-    someOf({ lifecycle: someOf({ postStart: commandHook, preStop: commandHook }) }),
-  )
-  .map((parts) => Object.assign({ restartPolicy: "Always" }, ...parts));
+const sidecar = together(
+  fc.constant({ restartPolicy: "Always" }),
+  fc.record({ image: fc.constantFrom(IMAGES.v1, IMAGES.slow, IMAGES.flaky, IMAGES.stubborn), resources }),
+  rarely(2, probes(PATIENCE_SECONDS)),
+  someOf({ lifecycle: someOf({ postStart: commandHook, preStop: commandHook }) }),
+);
 
 /**
  * Features of a pod's containers. With any of them, the pod still becomes ready or finishes. Features that add
@@ -53,13 +48,8 @@ export const CONTAINER_FEATURES: FeatureTable = {
     weight: 0.6,
     forWorkload(plan) {
       // Jobs get no flaky init container, because each new pod of the Job would fail again.
-      const image = fc.constantFrom(
-        IMAGES.v1,
-        IMAGES.v1,
-        IMAGES.v2,
-        IMAGES.job,
-        isJob(plan) ? IMAGES.v2 : IMAGES.flaky,
-      );
+      const last = isJob(plan) ? IMAGES.v2 : IMAGES.flaky;
+      const image = fc.constantFrom(IMAGES.v1, IMAGES.v1, IMAGES.v2, IMAGES.job, last);
       return oneOrTwo("init", fc.record({ image, resources })).map((initContainers) => ({ pod: { initContainers } }));
     },
   },
@@ -80,7 +70,9 @@ export const CONTAINER_FEATURES: FeatureTable = {
     forWorkload: () =>
       fc
         .tuple(oneOrTwo("sidecar", sidecar), fc.option(resources, { freq: 2 }))
-        .map(([sidecars, late]) => (late === null ? sidecars : [...sidecars, initAfterSidecars(late)]))
+        .map(([sidecars, late]) =>
+          late === null ? sidecars : [...sidecars, { name: "init-late", image: IMAGES.v1, resources: late }],
+        )
         .map((initContainers) => ({ pod: { initContainers } })),
   },
   secondContainer: {
@@ -155,7 +147,3 @@ export const CONTAINER_FEATURES: FeatureTable = {
     forWorkload: () => fc.constant({ container: { imagePullPolicy: "Always" } }),
   },
 };
-
-function initAfterSidecars(resources: ManifestSpec): ManifestSpec {
-  return { name: "init-late", image: IMAGES.v1, resources };
-}

@@ -1,11 +1,10 @@
 import { weighted } from "../../../../../engine/generators/arbitrary.ts";
 import { fc } from "../../../../../engine/harness/suite/fast-check.ts";
-import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
 import { WORKLOAD_KINDS, type WorkloadPatch } from "../../../../cluster/scenario/workload-plan.ts";
-import { anyNode, episodeStart, kubectl, objectRef } from "../../episode.ts";
-import { IMAGES } from "../../workloads.ts";
+import { anyNode, episodeStart, objectRef, podRef } from "../../episode.ts";
+import { IMAGES, manifest } from "../../workloads.ts";
 import type { FeatureTable } from "../feature.ts";
-import { type Action, barePod, deletePod, sequence } from "../lifecycle/actions.ts";
+import { type Action, applying, barePod, deleting, sequence } from "../lifecycle/actions.ts";
 
 const SESSION = 3;
 export const KEY = "needed";
@@ -42,18 +41,9 @@ export const DEPENDENCY_FEATURES: FeatureTable = {
         .tuple(fc.constantFrom<Kind>("Secret", "ConfigMap"), weighted([5, false], [1, true]))
         .chain(([kind, optional]) => {
           const name = `needed-by-${workload}`;
-          const withKey = (key: string): ManifestSpec => ({
-            apiVersion: "v1",
-            kind,
-            metadata: { name, namespace },
-            data: { [key]: "dmFsdWU=" },
-          });
-          const put =
-            (key: string): Action =>
-            (atMs) => [kubectl.apply(atMs, SESSION, [withKey(key)])];
-          const remove: Action = (atMs) => [
-            kubectl.delete(atMs, SESSION, objectRef(`${kind.toLowerCase()}s`, namespace, name)),
-          ];
+          const withKey = (key: string) => manifest("v1", kind, namespace, name, { data: { [key]: "dmFsdWU=" } });
+          const put = (key: string) => applying(withKey(key));
+          const remove = deleting(objectRef(`${kind.toLowerCase()}s`, namespace, name));
           const actions = fc.constantFrom([put(KEY)], [put("other"), put(KEY)], [remove, put(KEY)], [put(KEY), remove]);
           return fc
             .record({
@@ -61,7 +51,7 @@ export const DEPENDENCY_FEATURES: FeatureTable = {
               objects: fc.constantFrom([], [withKey("other")], [withKey(KEY)]),
               workload: fc
                 .tuple(episodeStart(context, 10_000), actions)
-                .chain(([atMs, drawn]) => sequence(atMs, drawn)),
+                .chain(([atMs, drawn]) => sequence(atMs, SESSION, drawn)),
             })
             .map(({ reference, ...part }) => ({ ...reference, ...part }));
         }),
@@ -85,13 +75,12 @@ export const DEPENDENCY_FEATURES: FeatureTable = {
               const containers = isOfSidecar
                 ? { initContainers: [{ ...listener, name: "listener", restartPolicy: "Always" }] }
                 : { containers: [listener] };
-              const pod = barePod({ name }, { nodeName, ...containers, ...(hostNetwork && { hostNetwork }) });
-              return (atMs) => [kubectl.apply(atMs, SESSION, [pod])];
+              return applying(barePod({ name }, { nodeName, ...containers, ...(hostNetwork && { hostNetwork }) }));
             });
-        const removal = fc.constant<Action>((atMs) => [deletePod(atMs, SESSION, "port-1")]);
+        const removal = fc.constant(deleting(podRef("port-1")));
         return fc
           .tuple(episodeStart(context, 10_000), creation("port-1"), creation("port-2"), removal, creation("port-3"))
-          .chain(([atMs, ...actions]) => sequence(atMs, actions))
+          .chain(([atMs, ...actions]) => sequence(atMs, SESSION, actions))
           .map((workload) => ({ workload }));
       }),
   },

@@ -9,7 +9,7 @@ import { anyNode, anyWorkload, episodeStart, kubectl, session, workloadRef } fro
 import { nodeRestarts } from "../../episodes/node-restarts.ts";
 import { barePods, boundPod, overcommittedNode, PRIORITY, shapeOf } from "../../episodes/pods.ts";
 import { killingProbe, NO_SHELL_IMAGE, RARE_IMAGES, readinessProbe } from "../../pods/parts.ts";
-import { IMAGES } from "../../workloads.ts";
+import { IMAGES, manifest } from "../../workloads.ts";
 import type { ClusterPart, FeatureContext, FeatureTable } from "../feature.ts";
 
 const MI = 1024 * 1024;
@@ -23,12 +23,8 @@ export const NODE_FEATURES: FeatureTable = {
     weight: 2.5,
     forCluster(context) {
       const images = [...RARE_IMAGES, NO_SHELL_IMAGE];
-      const episode = barePods(
-        context,
-        images.map(({ image }) => image),
-        "bare",
-      );
-      return episode.map((drawn) => ({ ...drawn, system: { images } }));
+      const names = images.map(({ image }) => image);
+      return barePods(context, names, "bare").map((drawn) => ({ ...drawn, system: { images } }));
     },
   },
   overcommittedNode: {
@@ -155,13 +151,13 @@ function memoryPressure(context: FeatureContext): Arbitrary<ClusterPart> {
         return { image: `memory:${node}`, memoryMi: Math.max(0, freeMi - leftMi) };
       });
       const pods = nodes.map((node) => memoryPod(node, seconds, priorityClassName));
-      const workload: ClusterOperation[] = [kubectl.apply(atMs, session, pods)];
-      workload.push(
+      const workload: ClusterOperation[] = [
+        kubectl.apply(atMs, session, pods),
         ...others.residents.flatMap((shape, i) =>
           boundPod(context, `resident-${i + 1}`, nodes[0]!, shape, Math.max(0, atMs - 1500)),
         ),
         ...boundPod(context, "latecomer", nodes[0]!, others.latecomer, atMs + others.arrivesAfterMs),
-      );
+      ];
       const laterMs = Math.min(chaosMs, atMs + seconds * 1000);
       if (restarted !== null)
         workload.push({ kind: "rolloutRestart", atMs: laterMs, session, ...workloadRef(restarted) });
@@ -172,16 +168,8 @@ function memoryPressure(context: FeatureContext): Arbitrary<ClusterPart> {
 function memoryPod(nodeName: string, seconds: number, priorityClassName: string): ManifestSpec {
   const annotations = { "exits.seatrial/after-seconds": `${seconds}` };
   const resources = { requests: { cpu: "10m", memory: "16Mi" } };
-  return {
-    apiVersion: "v1",
-    kind: "Pod",
-    metadata: { name: `memory-${nodeName}`, namespace: "default", annotations },
-    spec: {
-      nodeName,
-      restartPolicy: "Never",
-      terminationGracePeriodSeconds: 2,
-      containers: [{ name: "main", image: `memory:${nodeName}`, resources }],
-      ...(priorityClassName === "" ? {} : { priorityClassName }),
-    },
-  };
+  const containers = [{ name: "main", image: `memory:${nodeName}`, resources }];
+  const priority = priorityClassName !== "" && { priorityClassName };
+  const spec = { nodeName, restartPolicy: "Never", terminationGracePeriodSeconds: 2, containers, ...priority };
+  return manifest("v1", "Pod", "default", `memory-${nodeName}`, { metadata: { annotations }, spec });
 }

@@ -1,7 +1,7 @@
 import { fc } from "../../../../../engine/harness/suite/fast-check.ts";
 import { WORKLOAD_KINDS } from "../../../../cluster/scenario/workload-plan.ts";
-import { episodeStart, kubectl, objectRef, session } from "../../episode.ts";
-import { type FeatureTable, SERVING_KINDS } from "../feature.ts";
+import { episodeStart, firstPodOf, kubectl, session } from "../../episode.ts";
+import { type FeatureTable, SERVING_KINDS, setting } from "../feature.ts";
 
 const guaranteed = { cpu: "100m", memory: "64Mi" };
 
@@ -38,33 +38,27 @@ export const SPEC_FEATURES: FeatureTable = {
     kinds: WORKLOAD_KINDS,
     groups: ["resources"],
     forWorkload: () =>
-      fc
-        .constantFrom<(object | null)[]>(
-          null,
-          { requests: guaranteed, limits: guaranteed },
-          { requests: { memory: "16Mi" }, limits: { memory: "64Mi" } },
-          { requests: { memory: "32Mi" } },
-        )
-        .map((resources) => ({ container: { resources } })),
+      setting(
+        "container",
+        "resources",
+        null,
+        { requests: guaranteed, limits: guaranteed },
+        { requests: { memory: "16Mi" }, limits: { memory: "64Mi" } },
+        { requests: { memory: "32Mi" } },
+      ),
   },
   criticalPods: {
     kinds: WORKLOAD_KINDS,
     weight: 0.3,
     groups: ["priority"],
-    forWorkload: () =>
-      fc
-        .constantFrom("system-cluster-critical", "system-node-critical")
-        .map((priorityClassName) => ({ pod: { priorityClassName } })),
+    forWorkload: () => setting("pod", "priorityClassName", "system-cluster-critical", "system-node-critical"),
   },
   gracePeriod: {
     kinds: WORKLOAD_KINDS,
     weight: 0.5,
     groups: ["grace"],
     // Without a grace period, a StatefulSet does not promise that an identity runs only once.
-    forWorkload: ({ kind }) =>
-      fc
-        .constantFrom(kind === "StatefulSet" ? 1 : 0, 3, 10)
-        .map((terminationGracePeriodSeconds) => ({ pod: { terminationGracePeriodSeconds } })),
+    forWorkload: ({ kind }) => setting("pod", "terminationGracePeriodSeconds", kind === "StatefulSet" ? 1 : 0, 3, 10),
   },
   podDeadline: {
     kinds: ["Job", "CronJob"],
@@ -82,9 +76,12 @@ export const SPEC_FEATURES: FeatureTable = {
     kinds: SERVING_KINDS,
     weight: 0.3,
     forWorkload: () =>
-      fc
-        .constantFrom("PodReadyToStartContainers", "ContainersReady")
-        .map((conditionType) => ({ pod: { readinessGates: [{ conditionType }] } })),
+      setting(
+        "pod",
+        "readinessGates",
+        [{ conditionType: "PodReadyToStartContainers" }],
+        [{ conditionType: "ContainersReady" }],
+      ),
   },
   hostNetwork: {
     kinds: WORKLOAD_KINDS,
@@ -96,23 +93,23 @@ export const SPEC_FEATURES: FeatureTable = {
   /** A user gives a running pod a deadline. The pod fails but is not deleted, and its workload needs a replacement. */
   podsFail: {
     kinds: WORKLOAD_KINDS,
-    forWorkload: ({ name, namespace }, context) =>
-      fc.tuple(episodeStart(context), session, fc.integer({ min: 1, max: 10 })).map(([atMs, from, seconds]) => {
-        const pod = objectRef("pods", namespace, `${name}-*`);
-        return { workload: [kubectl.patch(atMs, from, pod, { spec: { activeDeadlineSeconds: seconds } })] };
-      }),
+    forWorkload: (plan, context) =>
+      fc.tuple(episodeStart(context), session, fc.integer({ min: 1, max: 10 })).map(([atMs, from, seconds]) => ({
+        workload: [kubectl.patch(atMs, from, firstPodOf(plan), { spec: { activeDeadlineSeconds: seconds } })],
+      })),
   },
   /** A person deletes a pod twice, with different grace periods. */
   graceChanges: {
     kinds: WORKLOAD_KINDS,
     weight: 0.5,
-    forWorkload({ name, namespace }, context) {
+    forWorkload(plan, context) {
       const grace = fc.integer({ min: 1, max: 8 });
-      return fc.tuple(episodeStart(context), session, grace, grace, fc.nat(2000)).map(([atMs, from, one, two, ms]) => {
-        const remove = kubectl.delete(atMs, from, objectRef("pods", namespace, `${name}-*`));
-        const again = { ...remove, atMs: atMs + ms, gracePeriodSeconds: two };
-        return { workload: [{ ...remove, gracePeriodSeconds: one }, again] };
-      });
+      return fc.tuple(episodeStart(context), session, grace, grace, fc.nat(2000)).map(([atMs, from, one, two, ms]) => ({
+        workload: [
+          kubectl.delete(atMs, from, firstPodOf(plan), { gracePeriodSeconds: one }),
+          kubectl.delete(atMs + ms, from, firstPodOf(plan), { gracePeriodSeconds: two }),
+        ],
+      }));
     },
   },
 };

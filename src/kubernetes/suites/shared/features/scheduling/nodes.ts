@@ -5,8 +5,8 @@ import { type Arbitrary, fc } from "../../../../../engine/harness/suite/fast-che
 import type { ClusterOperation } from "../../../../cluster/scenario/operations.ts";
 import type { WorkloadPatch } from "../../../../cluster/scenario/workload-plan.ts";
 import { listOf, mixture } from "../../draws.ts";
-import { anyNode, type ClusterEpisodeContext, episodeStart, objectRef, session } from "../../episode.ts";
-import type { ClusterPart, FeatureContext } from "../feature.ts";
+import { anyNode, type ClusterEpisodeContext, episodeStart, nodeRef, session } from "../../episode.ts";
+import { type ClusterPart, type FeatureContext, setting } from "../feature.ts";
 import { type PlacementSubject, type PlacementTable, PREFERRED, REQUIRED } from "./placement.ts";
 
 /**
@@ -86,7 +86,7 @@ export function nodeChange(context: ClusterEpisodeContext): Arbitrary<ClusterOpe
   return fc.oneof(
     fc
       .record({ ...when, node: anyNode(context), values })
-      .map(({ node, ...rest }): ClusterOperation => ({ kind: "label", ...objectRef("nodes", "", node), ...rest })),
+      .map(({ node, ...rest }): ClusterOperation => ({ kind: "label", ...nodeRef(node), ...rest })),
     fc
       .record({ ...when, node: anyNode(context), value: taintValue, effect: taintEffect, remove: fc.boolean() })
       .map((drawn): ClusterOperation => ({ kind: "taint", key: DEDICATED, ...drawn })),
@@ -151,9 +151,7 @@ export const NODE_PLACEMENTS: PlacementTable = {
   nodeSelector: {
     blocks: true,
     draw: () =>
-      fc
-        .constantFrom<object[]>({ [DISK]: "ssd" }, { [DISK]: "hdd" }, { [DISK]: "ssd", [ZONE_LABEL]: "zone-1" })
-        .map((nodeSelector) => ({ pod: { nodeSelector } })),
+      setting("pod", "nodeSelector", { [DISK]: "ssd" }, { [DISK]: "hdd" }, { [DISK]: "ssd", [ZONE_LABEL]: "zone-1" }),
     needs: equippedNodes,
   },
   requiredNodeAffinity: {

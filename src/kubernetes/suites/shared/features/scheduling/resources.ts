@@ -5,10 +5,10 @@
 
 import { weighted } from "../../../../../engine/generators/arbitrary.ts";
 import { type Arbitrary, fc } from "../../../../../engine/harness/suite/fast-check.ts";
-import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
 import type { WorkloadPatch } from "../../../../cluster/scenario/workload-plan.ts";
 import { listOf } from "../../draws.ts";
-import { IMAGES } from "../../workloads.ts";
+import { IMAGES, priorityClass } from "../../workloads.ts";
+import { setting } from "../feature.ts";
 import { equippedNodes, GPU, oneOrTwo } from "./nodes.ts";
 import type { PlacementTable } from "./placement.ts";
 
@@ -16,13 +16,12 @@ import type { PlacementTable } from "./placement.ts";
 export const PRIORITIES = { urgent: 10_000, high: 1000, low: -10, patient: 5000 } as const;
 export type Priority = keyof typeof PRIORITIES;
 
-export const PRIORITY_CLASSES: readonly ManifestSpec[] = Object.entries(PRIORITIES).map(([name, value]) => ({
-  apiVersion: "scheduling.k8s.io/v1",
-  kind: "PriorityClass",
-  metadata: { name },
-  value,
-  ...(name === "patient" ? { preemptionPolicy: "Never", description: "Preempts no pods." } : {}),
-}));
+export const PRIORITY_CLASSES = Object.entries(PRIORITIES).map(([name, value]) =>
+  priorityClass(name, {
+    value,
+    ...(name === "patient" && { preemptionPolicy: "Never", description: "Preempts no pods." }),
+  }),
+);
 
 export const anyPriority = weighted<Priority>([2, "low"], [2, "high"], [1, "urgent"], [1, "patient"]);
 
@@ -119,10 +118,7 @@ export const RESOURCE_PLACEMENTS: PlacementTable = {
   },
   overhead: {
     blocks: false,
-    draw: () =>
-      fc
-        .constantFrom<object[]>({ cpu: "200m" }, { cpu: "500m", memory: "128Mi" })
-        .map((overhead) => ({ pod: { overhead } })),
+    draw: () => setting("pod", "overhead", { cpu: "200m" }, { cpu: "500m", memory: "128Mi" }),
   },
   extendedResource: {
     blocks: true,

@@ -7,6 +7,7 @@ import { WORKLOAD_KINDS, type WorkloadPatch } from "../../../../cluster/scenario
 import { listOf } from "../../draws.ts";
 import { anyNode, episodeStart, kubectl } from "../../episode.ts";
 import { overlay } from "../../overlay.ts";
+import { manifest, storageClass } from "../../workloads.ts";
 import type { FeatureTable } from "../feature.ts";
 import type { PlacementTable } from "./placement.ts";
 
@@ -23,46 +24,35 @@ export const IMMEDIATE_CLASS = "instant";
 /** The driver that provisions volumes. */
 export const DRIVER = "disks.example.com";
 
-export const STORAGE_CLASSES: readonly ManifestSpec[] = [
-  { name: ZONAL_CLASS, provisioner: NO_PROVISIONER, volumeBindingMode: "WaitForFirstConsumer" },
-  { name: PROVISIONED_CLASS, provisioner: DRIVER, volumeBindingMode: "WaitForFirstConsumer" },
-  {
-    name: CONFINED_CLASS,
-    provisioner: DRIVER,
-    volumeBindingMode: "WaitForFirstConsumer",
-    allowedTopologies: [{ matchLabelExpressions: [{ key: ZONE_LABEL, values: ["zone-1"] }] }],
-  },
-  { name: IMMEDIATE_CLASS, provisioner: NO_PROVISIONER, volumeBindingMode: "Immediate" },
-].map(({ name, ...rest }) => ({
-  apiVersion: "storage.k8s.io/v1",
-  kind: "StorageClass",
-  metadata: { name },
-  ...rest,
-}));
+const WAITING = { volumeBindingMode: "WaitForFirstConsumer" };
+const IN_FIRST_ZONE = [{ matchLabelExpressions: [{ key: ZONE_LABEL, values: ["zone-1"] }] }];
+
+export const STORAGE_CLASSES = [
+  storageClass(ZONAL_CLASS, { provisioner: NO_PROVISIONER, ...WAITING }),
+  storageClass(PROVISIONED_CLASS, { provisioner: DRIVER, ...WAITING }),
+  storageClass(CONFINED_CLASS, { provisioner: DRIVER, ...WAITING, allowedTopologies: IN_FIRST_ZONE }),
+  storageClass(IMMEDIATE_CLASS, { provisioner: NO_PROVISIONER, volumeBindingMode: "Immediate" }),
+];
 
 /** A volume that can only be used in a zone. */
 export function zonalVolume(name: string, zone: string, storageClassName = ZONAL_CLASS): ManifestSpec {
   const matchExpressions = [{ key: ZONE_LABEL, operator: "In", values: [zone] }];
-  return {
-    apiVersion: "v1",
-    kind: "PersistentVolume",
-    metadata: { name },
-    spec: {
-      capacity: { storage: "1Gi" },
-      accessModes: ["ReadWriteOnce"],
-      persistentVolumeReclaimPolicy: "Retain",
-      storageClassName,
-      hostPath: { path: `/data/${name}` },
-      nodeAffinity: { required: { nodeSelectorTerms: [{ matchExpressions }] } },
-    },
+  const spec = {
+    capacity: { storage: "1Gi" },
+    accessModes: ["ReadWriteOnce"],
+    persistentVolumeReclaimPolicy: "Retain",
+    storageClassName,
+    hostPath: { path: `/data/${name}` },
+    nodeAffinity: { required: { nodeSelectorTerms: [{ matchExpressions }] } },
   };
+  return manifest("v1", "PersistentVolume", "", name, { spec });
 }
 
 /** The label by which some claims select volumes. */
 const SPEED = "example.com/speed";
 
 /** Volumes that differ in zone, size, modes and labels. Some name their zones in a label instead of an affinity. */
-export function variedVolumes(prefix: string, storageClass: string, zones: number, countMax: number) {
+export function variedVolumes(prefix: string, className: string, zones: number, countMax: number) {
   const volume = fc.record({
     zone: fc.integer({ min: 1, max: zones }).map((number) => `zone-${number}`),
     storage: weighted([3, "1Gi"], [2, "2Gi"], [1, "3Gi"]),
@@ -79,7 +69,7 @@ export function variedVolumes(prefix: string, storageClass: string, zones: numbe
       const labelled = { metadata: { labels: { [ZONE_LABEL]: zone } }, spec: { nodeAffinity: null } };
       const local = { spec: { hostPath: null, local: { path: `/disks/${i + 1}` } } };
       const parts = [{ spec: { capacity: { storage } } }, isLabelled ? labelled : local, more];
-      return parts.reduce<ManifestSpec>(overlay, zonalVolume(`${prefix}-${i + 1}`, zone, storageClass));
+      return parts.reduce<ManifestSpec>(overlay, zonalVolume(`${prefix}-${i + 1}`, zone, className));
     }),
   );
 }
@@ -98,15 +88,12 @@ export const claimDemand: Arbitrary<object> = weighted<object>(
 );
 
 export function claim(name: string, storageClassName: string, more: object = {}): ManifestSpec {
-  return {
-    apiVersion: "v1",
-    kind: "PersistentVolumeClaim",
-    metadata: { name, namespace: "default" },
+  return manifest("v1", "PersistentVolumeClaim", "default", name, {
     spec: { ...claimSpec(storageClassName), ...more },
-  };
+  });
 }
 
-export function claimTemplates(specs: readonly object[]): WorkloadPatch {
+function claimTemplates(specs: readonly object[]): WorkloadPatch {
   const volumeClaimTemplates = specs.map((spec, i) => ({ metadata: { name: `placed-${i + 1}` }, spec }));
   return { spec: { volumeClaimTemplates } };
 }
@@ -126,9 +113,7 @@ export const inlineDisk: Arbitrary<WorkloadPatch> = fc
   )
   .map((source) => ({ pod: { volumes: [{ name: "inline-disk", ...source }] } }));
 
-export const VOLUME_PLACEMENTS: PlacementTable = {
-  inlineDisk: { blocks: true, draw: () => inlineDisk },
-};
+export const VOLUME_PLACEMENTS: PlacementTable = { inlineDisk: { blocks: true, draw: () => inlineDisk } };
 
 /** Returns a CSINode, which states how many volumes of each driver a node can attach. */
 export function csiNode(name: string, count: number, driverNames: readonly string[] = [DRIVER]): ManifestSpec {
@@ -143,12 +128,12 @@ export const CLAIM_FEATURES: FeatureTable = {
     kinds: ["StatefulSet"],
     forWorkload: ({ name }, { system }) =>
       weighted<string>([3, ZONAL_CLASS], [1, IMMEDIATE_CLASS], [2, PROVISIONED_CLASS], [1, CONFINED_CLASS]).chain(
-        (storageClass) => {
-          const isStatic = storageClass === ZONAL_CLASS || storageClass === IMMEDIATE_CLASS;
+        (className) => {
+          const isStatic = className === ZONAL_CLASS || className === IMMEDIATE_CLASS;
           const demands = listOf(isStatic ? claimDemand : fc.constant({}), 1, 2);
-          const volumes = variedVolumes(`placed-${name}`, storageClass, system.zones, isStatic ? 8 : 0);
+          const volumes = variedVolumes(`placed-${name}`, className, system.zones, isStatic ? 8 : 0);
           return fc.tuple(demands, volumes).map(([drawn, objects]) => ({
-            ...claimTemplates(drawn.map((demand) => ({ ...claimSpec(storageClass), ...demand }))),
+            ...claimTemplates(drawn.map((demand) => ({ ...claimSpec(className), ...demand }))),
             objects: [...STORAGE_CLASSES, ...objects],
           }));
         },
