@@ -14,7 +14,6 @@ import { overlay } from "../shared/overlay.ts";
 import { manifest } from "../shared/workloads.ts";
 import { type Kind, merged, metadata, optional } from "./apiserver-objects.ts";
 import { oneOf, withProbability } from "./component.ts";
-import { propagation } from "../shared/operations.ts";
 
 /** The object that a request is about. It may be missing, or have been replaced. */
 export interface Subject {
@@ -72,10 +71,9 @@ function deleteOptionsAs(name: string): Arbitrary<(subject: Subject) => object> 
   );
 }
 
-const deletion = fc.tuple(deleteOptionsAs("options"), optional(0.3, "dryRun", true, false, false)).map(
-  ([options, dryRun]): Requests =>
-    (subject) => [raw("delete", subject.target, options(subject), dryRun)],
-);
+const deletion: Arbitrary<Requests> = fc
+  .tuple(deleteOptionsAs("options"), optional(0.3, "dryRun", true, false, false))
+  .map(([options, dryRun]) => (subject) => [raw("delete", subject.target, options(subject), dryRun)]);
 
 function collectionOf({ resource, namespace }: ObjectRef): object {
   return { resource, namespace };
@@ -178,27 +176,21 @@ const MOVES = [{ metadata: { name: "b" } }, { metadata: { namespace: "default" }
 
 const FINALIZER_CHANGES = [null, null, [], ["orphan"]].map((finalizers) => ({ metadata: { finalizers } }));
 
-const eviction = fc
+const eviction: Arbitrary<Requests> = fc
   .tuple(deleteOptionsAs("deleteOptions"), optional(0.08, "deleteOptions", { dryRun: ["All"] }), writeOptions)
-  .map(
-    ([given, dryRun, options]): Requests =>
-      (subject) => {
-        const empty = bare({ apiVersion: "policy/v1", kind: "Eviction" }, subject.target);
-        const object = [given(subject), dryRun].reduce(overlay, empty);
-        return [raw("create", subject.target, { subresource: "eviction", object }, options)];
-      },
-  );
+  .map(([given, dryRun, options]) => (subject) => {
+    const empty = bare({ apiVersion: "policy/v1", kind: "Eviction" }, subject.target);
+    const object = [given(subject), dryRun].reduce(overlay, empty);
+    return [raw("create", subject.target, { subresource: "eviction", object }, options)];
+  });
 
-const binding = fc
+const binding: Arbitrary<Requests> = fc
   .tuple(preconditions, fc.constantFrom("node-1", "node-2"), optional(0.3, "annotations", { note: "c" }), writeOptions)
-  .map(
-    ([required, name, annotations, options]): Requests =>
-      (subject) => {
-        const content = { metadata: { ...required(subject), ...annotations }, target: { kind: "Node", name } };
-        const object = overlay(bare({ apiVersion: "v1", kind: "Binding" }, subject.target), content);
-        return [raw("create", subject.target, { subresource: "binding", object }, options)];
-      },
-  );
+  .map(([required, name, annotations, options]) => (subject) => {
+    const content = { metadata: { ...required(subject), ...annotations }, target: { kind: "Node", name } };
+    const object = overlay(bare({ apiVersion: "v1", kind: "Binding" }, subject.target), content);
+    return [raw("create", subject.target, { subresource: "binding", object }, options)];
+  });
 
 function subresourceRead(subresource: string): Arbitrary<Requests> {
   return optional(0.5, "resourceVersion", "0").map((version) => ({ target }) => [

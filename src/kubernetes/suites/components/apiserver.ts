@@ -57,12 +57,8 @@ function slot(resource: string, namespace: string, name: string, share: number):
       const seen = overlay(manifest(apiVersion, kind, namespace, name), drawn);
       const known = [past, { metadata: { uid } }].reduce<ManifestSpec>(overlay, seen);
       const live = complete?.(known) ?? known;
-      return {
-        target,
-        uid,
-        seen,
-        stored: !isStored ? null : sinceSeconds > 0 ? terminating(live, sinceSeconds) : live,
-      };
+      const stored = sinceSeconds > 0 ? terminating(live, sinceSeconds) : live;
+      return { target, uid, seen, stored: isStored ? stored : null };
     });
 }
 

@@ -10,6 +10,7 @@ import { objectRef } from "../shared/episode.ts";
 import { limit } from "../shared/features/batch/budgets.ts";
 import { deleting, patching, reporting } from "../shared/features/lifecycle/actions.ts";
 import { overlay } from "../shared/overlay.ts";
+import { manifest } from "../shared/workloads.ts";
 import { anyOf, type Change, changing } from "./changes.ts";
 import { ago, type Component, controlledBy, ofKind, oneOf, withProbability } from "./component.ts";
 import { jobCondition, jobOf } from "./jobs.ts";
@@ -150,15 +151,9 @@ const cronObjects = fc
     });
     const active = runs.flatMap(({ stage, isListed }, run) => {
       const name = nameOf(run);
-      const reference = {
-        apiVersion: "batch/v1",
-        kind: "Job",
-        namespace: "default",
-        name,
-        uid: stubUid("Job", name),
-      };
+      const uid = stubUid("Job", name);
       const isActive = isListed ?? (stage !== "complete" && stage !== "failed");
-      return isActive && run >= lag ? [reference] : [];
+      return isActive && run >= lag ? [{ apiVersion: "batch/v1", kind: "Job", namespace: "default", name, uid }] : [];
     });
     const jobTemplate = { metadata: { labels: LABELS, annotations: { note: "a" } }, spec: jobOf("", {})["spec"] };
     const cronJob = {
@@ -205,12 +200,9 @@ const disruptionTarget = fc
 /** Returns a Deployment with two ReplicaSets, a ReplicaSet without an owner, and a StatefulSet, with these sizes. */
 function workloadsOf([deployment, set, stateful]: readonly number[]): readonly ManifestSpec[] {
   const metadata = controlledBy("Deployment", "web");
-  const workload = (kind: string, replicas = 0) => ({
-    apiVersion: "apps/v1",
-    kind,
-    metadata: { name: "web" },
-    spec: { replicas, selector: { matchLabels: LABELS }, template: TEMPLATE },
-  });
+  const pods = { selector: { matchLabels: LABELS }, template: TEMPLATE };
+  const workload = (kind: string, replicas = 0) =>
+    manifest("apps/v1", kind, "", "web", { spec: { replicas, ...pods } });
   return [
     workload("Deployment", deployment),
     replicaSet("web-1", 2, { metadata }),

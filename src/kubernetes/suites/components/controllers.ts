@@ -55,6 +55,20 @@ const replicaSetObjects = fc
     return [overlay(replicaSet("web", size, part), further), ...pods, ...sibling];
   });
 
+const replicaSetChanges = [
+  podChange,
+  fc.oneof(workloadChange("replicasets"), anyOf(applying(ORPHAN))),
+  anyOf(patching(podRef("web-1"), FURTHER_LABEL)),
+];
+
+const replicaSetInputs = changing(
+  withUntimedConditions(replicaSetObjects),
+  replicaSetChanges,
+  fc.constantFrom({}, {}, { burstReplicas: 2 }),
+);
+
+const withOwners = withReplacement(withOwnerChange(replicaSetInputs, "Pod", "pods"), "replicasets");
+
 /**
  * A ReplicaSet with too many, too few or just enough pods, among which are orphans and pods of others. Another set of
  * its Deployment may have pods on the same nodes.
@@ -62,28 +76,7 @@ const replicaSetObjects = fc
 export const REPLICASET: Component = withConnectionFaults(["pods", "pods", "replicasets"], {
   subject: ofKind("ReplicaSet"),
   durationMs: 2100,
-  inputs: withRefusals(
-    withFailedAdoption(
-      withReplacement(
-        withOwnerChange(
-          changing(
-            withUntimedConditions(replicaSetObjects),
-            [
-              podChange,
-              fc.oneof(workloadChange("replicasets"), anyOf(applying(ORPHAN))),
-              anyOf(patching(podRef("web-1"), FURTHER_LABEL)),
-            ],
-            fc.constantFrom({}, {}, { burstReplicas: 2 }),
-          ),
-          "Pod",
-          "pods",
-        ),
-        "replicasets",
-      ),
-      "replicasets",
-    ),
-    "pods",
-  ),
+  inputs: withRefusals(withFailedAdoption(withOwners, "replicasets"), "pods"),
 });
 
 /** Generates the affinity of a pod to pods that may be in other namespaces. */

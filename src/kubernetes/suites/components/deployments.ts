@@ -306,25 +306,13 @@ const deploymentChange = fc.oneof(
   ),
 );
 
+const SETS = ["ReplicaSet", "replicasets"] as const;
+const inputs = withMissedDeletion(changing(deploymentObjects, [deploymentChange, fc.constant(losingPods)]), ...SETS);
+
 /** A Deployment at any stage of a rollout or a rollback, which may have been scaled since its last sync. */
 export const DEPLOYMENT: Component = withConnectionFaults(["replicasets", "replicasets", "deployments", "pods"], {
   weight: 3,
   subject: ofKind("Deployment"),
   durationMs: 2100,
-  inputs: withRefusals(
-    withConflict(
-      withOwnerChange(
-        withMissedDeletion(
-          changing(deploymentObjects, [deploymentChange, fc.constant(losingPods)]),
-          "ReplicaSet",
-          "replicasets",
-        ),
-        "ReplicaSet",
-        "replicasets",
-      ),
-      "ReplicaSet",
-      "replicasets",
-    ),
-    "replicasets.apps",
-  ),
+  inputs: withRefusals(withConflict(withOwnerChange(inputs, ...SETS), ...SETS), "replicasets.apps"),
 });

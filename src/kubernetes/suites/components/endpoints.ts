@@ -10,6 +10,7 @@ import { objectRef, podRef } from "../shared/episode.ts";
 import { type Action, applying, deleting, patching, reporting } from "../shared/features/lifecycle/actions.ts";
 import { metadataChange, subset, subsets } from "../shared/features/services-endpoints.ts";
 import { overlay } from "../shared/overlay.ts";
+import { manifest } from "../shared/workloads.ts";
 import { changes } from "./changes.ts";
 import { ago, type Component, controlledBy, ofKind, oneOf, withProbability } from "./component.ts";
 import { BEING_DELETED, LABELS, somePods } from "./pods.ts";
@@ -40,25 +41,15 @@ const nodes = fc
   .tuple(zone, zone, weighted([5, 2], [1, 1]))
   .map(([first, second, count]) => [zonedNode(1, first), zonedNode(2, second)].slice(0, count));
 
+const toNamedPort = (port: object) => ({ ...port, targetPort: "http" });
+
 const servicePorts = weighted<readonly object[]>(
   [3, [WEB]],
   [1, [{ port: 80, targetPort: 8080 }]],
-  [3, [{ ...WEB, targetPort: "http" }]],
+  [3, [toNamedPort(WEB)]],
   [1, [{ ...WEB, appProtocol: "http" }, DNS]],
-  [
-    2,
-    [
-      { ...DNS, targetPort: "http" },
-      { ...WEB, targetPort: "http" },
-    ],
-  ],
-  [
-    1,
-    [
-      { ...WEB, targetPort: "http" },
-      { ...WEB, name: "again", port: 81, targetPort: 8080 },
-    ],
-  ],
+  [2, [toNamedPort(DNS), toNamedPort(WEB)]],
+  [1, [toNamedPort(WEB), { ...WEB, name: "again", port: 81, targetPort: 8080 }]],
 );
 
 const distribution = fc.constantFrom("PreferClose", "PreferSameZone", "PreferSameNode", "PreferSameNode");
@@ -77,12 +68,10 @@ const service: Arbitrary<ManifestSpec> = fc
     hints: withProbability(0.4, fc.record({ trafficDistribution: distribution }, { noNullPrototype: true })),
     metadata: weighted<object>([10, {}], [5, { labels: { tier: "a" } }], [1, BEING_DELETED]),
   })
-  .map(({ ports, type, publishes, hints, metadata }) => ({
-    apiVersion: "v1",
-    kind: "Service",
-    metadata: { name: "web", ...metadata },
-    spec: overlay({ selector: LABELS, ports, ...publishes, ...hints }, type),
-  }));
+  .map(({ ports, type, publishes, hints, metadata }) => {
+    const spec = overlay({ selector: LABELS, ports, ...publishes, ...hints }, type);
+    return manifest("v1", "Service", "", "web", { metadata, spec });
+  });
 
 const listening = (name: string, containerPort: number, protocol = "TCP") => [
   { name, ports: [{ name: "http", containerPort, protocol }] },
@@ -189,12 +178,7 @@ const serviceChange: Arbitrary<Action> = fc
   )
   .map((patch) => patching(SERVICE, patch));
 
-const headless = (spec: object): ManifestSpec => ({
-  apiVersion: "v1",
-  kind: "Service",
-  metadata: { name: "web" },
-  spec: { clusterIP: "None", ...spec },
-});
+const headless = (spec: object) => manifest("v1", "Service", "", "web", { spec: { clusterIP: "None", ...spec } });
 
 /** Replaces the Service by another one of its name. */
 const replacement: Action = (atMs) => [

@@ -345,34 +345,22 @@ function withLongName(inputs: Arbitrary<Inputs>): Arbitrary<Inputs> {
     .map(([own, isLong]) => (isLong ? (JSON.parse(JSON.stringify(own), rename) as Inputs) : own));
 }
 
+const settings = weighted(
+  [6, {}],
+  [1, { burst: 2 }],
+  [1, { burst: 1 }],
+  [1, { maxUncountedPods: 2 }],
+  [1, { podBackoffMaxUs: 15_000_000 }],
+  [1, { podBackoffMaxUs: 20_000_000 }],
+);
+
+const inputs = changing(withUntimedConditions(jobObjects), [podChange, jobChange], settings);
+
 /** A Job whose pods may be initializing, restarting, terminating or ended, and counted in part. */
 export const JOB: Component = withConnectionFaults(["pods", "pods", "jobs"], {
   weight: 6,
   subject: ofKind("Job"),
   settings: { batchUs: 0 },
   durationMs: 8100,
-  inputs: withRefusals(
-    withReplacement(
-      withLongName(
-        withOwnerChange(
-          changing(
-            withUntimedConditions(jobObjects),
-            [podChange, jobChange],
-            weighted(
-              [6, {}],
-              [1, { burst: 2 }],
-              [1, { burst: 1 }],
-              [1, { maxUncountedPods: 2 }],
-              [1, { podBackoffMaxUs: 15_000_000 }],
-              [1, { podBackoffMaxUs: 20_000_000 }],
-            ),
-          ),
-          "Pod",
-          "pods",
-        ),
-      ),
-      "jobs",
-    ),
-    "pods",
-  ),
+  inputs: withRefusals(withReplacement(withLongName(withOwnerChange(inputs, "Pod", "pods")), "jobs"), "pods"),
 });

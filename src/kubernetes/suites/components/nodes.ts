@@ -15,6 +15,7 @@ import {
   reporting,
 } from "../shared/features/lifecycle/actions.ts";
 import { KEYS, otherEffect, tolerationOf } from "../shared/features/lifecycle/taints.ts";
+import { manifest } from "../shared/workloads.ts";
 import { changes } from "./changes.ts";
 import { ago, type Component, ofKind, oneOf, withProbability } from "./component.ts";
 import { somePods } from "./pods.ts";
@@ -24,13 +25,7 @@ const FIRST_POD = podRef("web-1");
 export const anyNode = fc.constantFrom(...[1, 1, 2].map((number) => nodeRef(`node-${number}`)));
 
 export function nodeOf(index: number, { labels, spec = {}, status = {} }: Record<string, object>): ManifestSpec {
-  return {
-    apiVersion: "v1",
-    kind: "Node",
-    metadata: { name: `node-${index + 1}`, ...(labels && { labels }) },
-    spec,
-    status,
-  };
+  return manifest("v1", "Node", "", `node-${index + 1}`, { metadata: labels && { labels }, spec, status });
 }
 
 function conditionOf(type: string, status: string, heartbeat = ago(10)) {
@@ -124,14 +119,11 @@ const PRESSURES = ["MemoryPressure", "DiskPressure", "PIDPressure", "NetworkUnav
 
 /** Generates the conditions of a node: whether it is ready, and perhaps one kind of pressure. */
 function conditions(heartbeat: string): Arbitrary<readonly object[]> {
-  return fc
-    .tuple(weighted([4, "True"], [2, "False"], [2, "Unknown"]), fc.nat(11))
-    .map(([ready, at]) => [
-      conditionOf("Ready", ready, heartbeat),
-      ...(at < 2 * PRESSURES.length
-        ? [conditionOf(PRESSURES[at >> 1]!, at % 2 === 0 ? "True" : "False", heartbeat)]
-        : []),
-    ]);
+  return fc.tuple(weighted([4, "True"], [2, "False"], [2, "Unknown"]), fc.nat(11)).map(([ready, at]) => {
+    const pressure = PRESSURES[at >> 1];
+    const others = pressure ? [conditionOf(pressure, at % 2 === 0 ? "True" : "False", heartbeat)] : [];
+    return [conditionOf("Ready", ready, heartbeat), ...others];
+  });
 }
 
 const both = (key: string) => ["NoSchedule", "NoExecute"].map((effect) => ({ key, effect }));
@@ -166,14 +158,7 @@ const renewedAt = (atMs: number) => ({ spec: { renewTime: ago(-atMs / 1000).repl
 
 /** The lease of the first node, and its renewals. The other nodes have none, and fall silent after the grace period. */
 const HEARTBEATS = {
-  objects: [
-    {
-      apiVersion: "coordination.k8s.io/v1",
-      kind: "Lease",
-      metadata: { name: LEASE.name, namespace: LEASE.namespace },
-      ...renewedAt(0),
-    },
-  ],
+  objects: [manifest("coordination.k8s.io/v1", "Lease", LEASE.namespace, LEASE.name, renewedAt(0))],
   workload: [2000, 4000, 6000, 8000].flatMap((atMs) => patching(LEASE, renewedAt(atMs))(atMs)),
 };
 

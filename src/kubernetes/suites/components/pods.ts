@@ -112,13 +112,8 @@ export function somePods(
   return fc.tuple(listOf(pod, countMin, countMax), fc.boolean()).map(([pods, isCalm]) =>
     pods.map(([stage, part, isAvailable], i) => {
       const parts = [lifeAt(isCalm && isAvailable ? { ...stage, ...AVAILABLE } : stage), part];
-      const named = {
-        apiVersion: "v1",
-        kind: "Pod",
-        ...TEMPLATE,
-        metadata: { name: `${prefix}-${i + 1}`, labels: LABELS },
-      };
-      return parts.reduce<ManifestSpec>(overlay, named);
+      const metadata = { name: `${prefix}-${i + 1}`, labels: LABELS };
+      return parts.reduce<ManifestSpec>(overlay, { apiVersion: "v1", kind: "Pod", ...TEMPLATE, metadata });
     }),
   );
 }

@@ -5,19 +5,17 @@ import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
 import { mixture } from "../shared/draws.ts";
 import { objectRef } from "../shared/episode.ts";
 import { deleting } from "../shared/features/lifecycle/actions.ts";
-import { manifest } from "../shared/workloads.ts";
+import { manifest, namespaceManifest } from "../shared/workloads.ts";
 import { inOrder } from "./changes.ts";
 import { ago, type Inputs } from "./component.ts";
 
 const QUOTA = objectRef("resourcequotas", "default", "full");
 
 /** The namespace `default`, in which nothing can be created or bound. */
-export const TERMINATING_NAMESPACE = {
-  apiVersion: "v1",
-  kind: "Namespace",
-  metadata: { name: "default", deletionTimestamp: ago(5) },
+export const TERMINATING_NAMESPACE = namespaceManifest("default", {
+  metadata: { deletionTimestamp: ago(5) },
   status: { phase: "Terminating" },
-};
+});
 
 /** Returns a quota that admits only `room` more objects of a resource. */
 function quotaOf(resource: string, room: number): ManifestSpec {

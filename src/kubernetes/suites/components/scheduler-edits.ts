@@ -3,11 +3,18 @@ import type { KubeObject, Node, PersistentVolumeClaim, Pod } from "../../../../m
 import { resourceOfKind } from "../../../../models/machinery/resources.ts";
 import * as keys from "../../../../models/machinery/well-known.ts";
 import { type Arbitrary, fc } from "../../../engine/harness/suite/fast-check.ts";
-import type { ClusterOperation } from "../../cluster/scenario/operations.ts";
 import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
 import { asKubeObject } from "../../cluster/system/requests.ts";
-import { kubectl, nodeRef, type ObjectRef, objectRef } from "../shared/episode.ts";
-import { type Action, applying, barePod, deleting, patching, reporting } from "../shared/features/lifecycle/actions.ts";
+import { nodeRef, type ObjectRef, objectRef } from "../shared/episode.ts";
+import {
+  type Action,
+  applying,
+  barePod,
+  deleting,
+  inARow,
+  patching,
+  reporting,
+} from "../shared/features/lifecycle/actions.ts";
 import { overlay } from "../shared/overlay.ts";
 import { inOrder } from "./changes.ts";
 import { type Inputs, oneOf } from "./component.ts";
@@ -58,9 +65,7 @@ const resize =
     const own = Object.entries(spec.containers[0]!.resources!.requests!).filter(([, amount]) => amount !== "0");
     const requests = Object.fromEntries(own.map(([name, amount]) => [name, amounts[name] ?? amount]));
     const part = { spec: { containers: [{ name: "main", resources: { requests } }] } };
-    return (atMs) => [
-      { ...kubectl.patch(atMs, 0, ref, part), type: "strategic", subresource: "resize" } as ClusterOperation,
-    ];
+    return patching(ref, part, { type: "strategic", subresource: "resize" });
   };
 
 const RESIZES = [{ cpu: "10m" }, { memory: "8Mi" }, { cpu: "10m", memory: "8Mi" }, { cpu: "1" }].map(resize);
@@ -74,7 +79,7 @@ function create(ref: ObjectRef, object: ManifestSpec): Action {
   }
   const taints = (object as unknown as Node).spec?.taints ?? null;
   const then = kind === "Node" ? patching(ref, { spec: { taints } }) : status && reporting(ref, status);
-  return (atMs) => [...applying(object)(atMs), ...(then?.(atMs) ?? [])];
+  return then ? inARow(applying(object), then) : applying(object);
 }
 
 /** Returns the class from which a pod gets its priority when it is created, or undefined if it needs none. */
@@ -142,10 +147,7 @@ export const EDITS = {
     ),
   ),
   condition: edit(isNode, ...NODE_CONDITIONS.map(report)),
-  nodeReplaced: edit(isNode, (ref, node: ManifestSpec) => (atMs) => [
-    ...deleting(ref)(atMs),
-    ...create(ref, node)(atMs),
-  ]),
+  nodeReplaced: edit(isNode, (ref, node: ManifestSpec) => inARow(deleting(ref), create(ref, node))),
   nodeGone: edit(isNode, (ref) => deleting(ref)),
   newNode: arrival(isNode),
   emptyNode: edit(isNode, ...["zone-1", "zone-2", "zone-4"].map((zone) => () => addNode(zone))),

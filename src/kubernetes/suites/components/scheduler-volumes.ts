@@ -3,6 +3,7 @@ import * as keys from "../../../../models/machinery/well-known.ts";
 import { merged } from "../../../engine/generators/arbitrary.ts";
 import { fc } from "../../../engine/harness/suite/fast-check.ts";
 import { listOf, mixture } from "../shared/draws.ts";
+import { manifest, storageClass } from "../shared/workloads.ts";
 import { few, fewParts, oneOf, withProbability } from "./component.ts";
 import type { Aspect } from "./scheduler.ts";
 
@@ -44,20 +45,11 @@ function affinityTo(zone: string): object {
   return { nodeAffinity: { required: { nodeSelectorTerms } } };
 }
 
-function volumeOf(
-  name: string,
-  { labels, ...affinity }: { labels?: object },
-  spec: object,
-  phase: string,
-  driver = CSI_DRIVER,
-) {
-  return {
-    apiVersion: "v1",
-    kind: "PersistentVolume",
-    metadata: { name, ...(labels && { labels }) },
-    spec: { ...affinity, ...spec, csi: { driver, volumeHandle: name } },
-    status: { phase },
-  };
+type Place = { readonly labels?: object };
+
+function volumeOf(name: string, { labels, ...affinity }: Place, fields: object, phase: string, driver = CSI_DRIVER) {
+  const spec = { ...affinity, ...fields, csi: { driver, volumeHandle: name } };
+  return manifest("v1", "PersistentVolume", "", name, { metadata: labels && { labels }, spec, status: { phase } });
 }
 
 function claimOf(metadata: object, storage: string, spec: object, phase: string) {
@@ -106,11 +98,11 @@ function storageObject(kind: string, name: string, fields: object) {
 }
 
 function delayedClass(provisioner: string, fields: object = {}) {
-  return storageObject("StorageClass", "delayed", {
-    provisioner,
-    ...fields,
-    volumeBindingMode: "WaitForFirstConsumer",
-  });
+  return storageClass("delayed", { provisioner, ...fields, volumeBindingMode: "WaitForFirstConsumer" });
+}
+
+function delayedClaim(index: number, storage: string, accessModes: readonly string[]) {
+  return claimOf({ name: `delayed-${index}` }, storage, { storageClassName: "delayed", accessModes }, "Pending");
 }
 
 const delayedClaims = fc
@@ -120,18 +112,13 @@ const delayedClaims = fc
     listOf(fc.tuple(size, modes), 2),
     listOf(fc.tuple(place, size, modes), 0, 3),
   )
-  .map(([provisioner, confinement, claims, volumes]) => {
-    const common = { storageClassName: "delayed" };
-    return [
-      delayedClass(provisioner, confinement),
-      ...claims.map(([storage, accessModes], i) =>
-        claimOf({ name: `delayed-${i}` }, storage, { ...common, accessModes }, "Pending"),
-      ),
-      ...volumes.map(([where, storage, accessModes], i) =>
-        volumeOf(`free-${i}`, where, { ...common, accessModes, capacity: { storage } }, "Available"),
-      ),
-    ];
-  });
+  .map(([provisioner, confinement, claims, volumes]) => [
+    delayedClass(provisioner, confinement),
+    ...claims.map(([storage, accessModes], i) => delayedClaim(i, storage, accessModes)),
+    ...volumes.map(([where, storage, accessModes], i) =>
+      volumeOf(`free-${i}`, where, { storageClassName: "delayed", accessModes, capacity: { storage } }, "Available"),
+    ),
+  ]);
 
 const capacity = merged(
   fc.record({ storageClassName: fc.constantFrom("delayed", "delayed", "other"), capacity: size }),
@@ -153,14 +140,7 @@ export const PROVISIONED_CLAIMS: Aspect = {
     .map(([provisioner, sizes, capacities]) => [
       delayedClass(provisioner),
       storageObject("CSIDriver", CSI_DRIVER, { spec: { storageCapacity: true } }),
-      ...sizes.map((storage, i) =>
-        claimOf(
-          { name: `delayed-${i}` },
-          storage,
-          { storageClassName: "delayed", accessModes: ["ReadWriteOnce"] },
-          "Pending",
-        ),
-      ),
+      ...sizes.map((storage, i) => delayedClaim(i, storage, ["ReadWriteOnce"])),
       ...capacities.map((fields, i) => storageObject("CSIStorageCapacity", `pool-${i}`, fields)),
     ]),
 };

@@ -10,6 +10,7 @@ import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
 import { asKubeObject } from "../../cluster/system/requests.ts";
 import { listOf, mixture, oneIn } from "../shared/draws.ts";
 import { overlay } from "../shared/overlay.ts";
+import { manifest } from "../shared/workloads.ts";
 import { ago, type Component, few, fewParts, oneOf, withProbability } from "./component.ts";
 import { withResources } from "./resizes.ts";
 import { VOLUME_ASPECTS } from "./scheduler-volumes.ts";
@@ -184,6 +185,24 @@ const RESOURCES = {
   }),
 };
 
+const initContainers = few(
+  merged(fc.record({ resources: fc.record({ requests }) }), maybe("restartPolicy", fc.constant("Always"))),
+).map((list) => list.map((fields, i) => ({ name: `init-${i}`, image: "app:v1", ...fields })));
+
+const taints = fc.uniqueArray(taint, { minLength: 1, maxLength: 2, selector: ({ key }) => key });
+
+const topologySpreadConstraints = fc.uniqueArray(constraint, {
+  minLength: 1,
+  maxLength: 3,
+  selector: (one) => `${one.topologyKey} ${one.whenUnsatisfiable}`,
+});
+
+const nodeSelector = fewParts(oneOf({ [keys.ZONE_LABEL]: "zone-1" }, { size: "2" }));
+
+/** Generates one of these values for a label of a node. */
+const labelled = (key: string, ...values: string[]) =>
+  oneOf(...values.map((value) => ({ metadata: { labels: { [key]: value } } })));
+
 /** A sidecar. It replaces the first init container of `podResources`, so that the pod's own requests still suffice. */
 const sidecar = requests.map((own) => ({
   initContainers: [{ name: "init-0", image: "app:v1", restartPolicy: "Always", resources: { requests: own } }],
@@ -216,12 +235,7 @@ export const ASPECTS: Readonly<Record<string, Aspect>> = {
   podResources: {
     pod: inSpec(
       merged(
-        maybe(
-          "initContainers",
-          few(
-            merged(fc.record({ resources: fc.record({ requests }) }), maybe("restartPolicy", fc.constant("Always"))),
-          ).map((list) => list.map((fields, i) => ({ name: `init-${i}`, image: "app:v1", ...fields }))),
-        ),
+        maybe("initContainers", initContainers),
         withProbability(0.2, fc.record({ overhead: requests })),
         withProbability(0.2, oneOf({ resources: { requests: { cpu: "3", memory: "3Gi" } } })),
       ),
@@ -238,66 +252,35 @@ export const ASPECTS: Readonly<Record<string, Aspect>> = {
   taints: {
     pod: inSpec(maybe("tolerations", few(toleration))),
     node: merged(
-      inSpec(
-        merged(
-          withProbability(
-            0.6,
-            fc.record({ taints: fc.uniqueArray(taint, { minLength: 1, maxLength: 2, selector: ({ key }) => key }) }),
-          ),
-          withProbability(0.1, oneOf({ unschedulable: true })),
-        ),
-      ),
+      inSpec(merged(withProbability(0.6, fc.record({ taints })), withProbability(0.1, oneOf({ unschedulable: true })))),
       maybe("status", oneOf(...NODE_CONDITIONS)),
     ),
   },
   nodeAffinity: {
     pod: inSpec(
       merged(
-        withProbability(
-          0.2,
-          fc.record({ nodeSelector: fewParts(oneOf({ [keys.ZONE_LABEL]: "zone-1" }, { size: "2" })) }),
-        ),
+        withProbability(0.2, fc.record({ nodeSelector })),
         merged(
           maybe("requiredDuringSchedulingIgnoredDuringExecution", fc.record({ nodeSelectorTerms: few(nodeTerm) })),
           maybe("preferredDuringSchedulingIgnoredDuringExecution", few(fc.record({ weight, preference: nodeTerm }))),
         ).map((nodeAffinity) => ({ affinity: { nodeAffinity } })),
       ),
     ),
-    node: withProbability(
-      0.7,
-      fc.constantFrom("1", "2", "3").map((size) => ({ metadata: { labels: { size } } })),
-    ),
+    node: withProbability(0.7, labelled("size", "1", "2", "3")),
   },
   podAffinity: { pod: inSpec(maybe("affinity", fc.record({ podAffinity: podTerms }))) },
   podAntiAffinity: {
     pod: inSpec(withProbability(0.7, fc.record({ affinity: fc.record({ podAntiAffinity: podTerms }) }))),
   },
   spread: {
-    node: withProbability(
-      0.8,
-      fc.constantFrom("1", "2").map((rack) => ({ metadata: { labels: { rack } } })),
-    ),
-    pod: inSpec(
-      withProbability(
-        0.8,
-        fc.record({
-          topologySpreadConstraints: fc.uniqueArray(constraint, {
-            minLength: 1,
-            maxLength: 3,
-            selector: (one) => `${one.topologyKey} ${one.whenUnsatisfiable}`,
-          }),
-        }),
-      ),
-    ),
+    node: withProbability(0.8, labelled("rack", "1", "2")),
+    pod: inSpec(withProbability(0.8, fc.record({ topologySpreadConstraints }))),
   },
   defaultSpread: {
     objects: few(labels).map((all) =>
-      all.map((chosen, i) => ({
-        apiVersion: "v1",
-        kind: "Service",
-        metadata: { name: `service-${i}` },
-        spec: { selector: chosen, ports: [{ port: 80 }] },
-      })),
+      all.map((selector, i) =>
+        manifest("v1", "Service", "", `service-${i}`, { spec: { selector, ports: [{ port: 80 }] } }),
+      ),
     ),
   },
   namespaces: { pod: maybe("metadata", oneOf({ namespace: "other" })) },
@@ -312,14 +295,8 @@ export const ASPECTS: Readonly<Record<string, Aspect>> = {
 };
 
 /** The aspects that interact with most others are drawn more often. */
-const anyAspect = fc.constantFrom(
-  ...Object.keys(ASPECTS),
-  "resources",
-  "taints",
-  "podAntiAffinity",
-  "spread",
-  "spread",
-);
+const FREQUENT = ["resources", "taints", "podAntiAffinity", "spread", "spread"];
+const anyAspect = fc.constantFrom(...Object.keys(ASPECTS), ...FREQUENT);
 
 const NAMESPACES = [
   { apiVersion: "v1", kind: "Namespace", metadata: { name: "default", labels: { team: "a" } } },

@@ -26,6 +26,9 @@ const AMONG_PODS = ["podGone", "podLabels", "ownLabels", "zone", "emptyNode"] as
 const FOR_ROOM = ["podGone", "podRequests", "ownRequests", "allocatable", "emptyNode"] as const;
 const FOR_CLAIMS = ["newClaim", "newVolume", "volume", "zone", "emptyNode"] as const;
 
+const DELAYED_CLAIMS = [...usual("delayedClaims"), OBSTACLES.delayedClaims];
+const PROVISIONED = [PROVISIONED_CLAIMS, OBSTACLES.delayedClaims];
+
 /** Pods of equal priority and without nominations preempt nobody, and so wait for an event. */
 const NO_PREEMPTION: Aspect = { pod: oneOf({ spec: { priority: 0 } }), waitingPod: oneOf({ status: null }) };
 
@@ -46,27 +49,10 @@ const situation = weighted<Situation>(
   [2, [[OBSTACLES.unusableDomains, NO_PREEMPTION], "taints", "toleration", "nodeGone", "newPod", "podGone"]],
   [4, [[OBSTACLES.untoleratedZone, NO_PREEMPTION], "toleration", "ownLabels"]],
   [3, [[...usual("boundClaims"), OBSTACLES.boundClaims], ...FOR_CLAIMS, "podGone"]],
-  [
-    3,
-    [
-      [...usual("delayedClaims"), OBSTACLES.delayedClaims],
-      ...FOR_CLAIMS,
-      "newClass",
-      "claim",
-      "claimBound",
-      "claimBound",
-    ],
-  ],
+  [3, [DELAYED_CLAIMS, ...FOR_CLAIMS, "newClass", "claim", "claimBound", "claimBound"]],
   [2, [[...usual("boundClaims"), OBSTACLES.boundClaims, OBSTACLES.volumeLimits], "podGone", "volumeLimit"]],
-  [1, [[PROVISIONED_CLAIMS, OBSTACLES.delayedClaims], "capacity", "capacity", "newCapacity", "capacityIgnored"]],
-  [
-    1,
-    [
-      [PROVISIONED_CLAIMS, OBSTACLES.delayedClaims, OBSTACLES.volumeLimits, LEFTOVER_ATTACHMENT],
-      "detachment",
-      "volumeLimit",
-    ],
-  ],
+  [1, [PROVISIONED, "capacity", "capacity", "newCapacity", "capacityIgnored"]],
+  [1, [[...PROVISIONED, OBSTACLES.volumeLimits, LEFTOVER_ATTACHMENT], "detachment", "volumeLimit"]],
   [1, [usual("disks", "ports", "images"), "podGone", "emptyNode"]],
   [1, [usual("taints", "nodeAffinity"), "taints", "toleration", "zone", "size", "newNode", "condition"]],
   [1, [usual("resizes", "devices", "podResources"), ...FOR_ROOM, "resizeEnds", "waitingPodGone"]],

@@ -12,6 +12,7 @@ import { listOf } from "../shared/draws.ts";
 import { nodeRef, objectRef } from "../shared/episode.ts";
 import { applying, deleting, patching } from "../shared/features/lifecycle/actions.ts";
 import { overlay } from "../shared/overlay.ts";
+import { manifest } from "../shared/workloads.ts";
 import { anyOf, changing } from "./changes.ts";
 import { ago, type Component, controlledBy, few, fewParts, ofKind, oneOf, withProbability } from "./component.ts";
 import { withConnectionFaults } from "./connection-faults.ts";
@@ -20,12 +21,10 @@ import { withRefusals } from "./refusals.ts";
 import { withFailedAdoption, withReplacement } from "./replacements.ts";
 import { foreignCondition, optionalFields, withOwnerChange } from "./workloads.ts";
 
-const setOf = (kind: string, metadata: object, spec: object): ManifestSpec => ({
-  apiVersion: "apps/v1",
-  kind,
-  metadata: { name: "web", ...metadata },
-  spec: { selector: { matchLabels: LABELS }, template: TEMPLATE, ...spec },
-});
+function workloadOf(kind: string, metadata: object, fields: object): ManifestSpec {
+  const spec = { selector: { matchLabels: LABELS }, template: TEMPLATE, ...fields };
+  return manifest("apps/v1", kind, "", "web", { metadata, spec });
+}
 
 const REVISIONS = "controllerrevisions.apps";
 
@@ -66,10 +65,7 @@ function revisionsOf(set: ManifestSpec, letters: string): readonly ManifestSpec[
     kind === "StatefulSet" ? revisionHash(templatePatch(spec.template), 0) : templateHash(spec.template, null);
   return [...letters].map((letter, i) => {
     const name = letter.toLowerCase() === "x" ? `web-${ownHash()}` : `web-r${i + 1}`;
-    const template = overlay(
-      spec.template,
-      "aAX".includes(letter) ? {} : { metadata: { annotations: { revision: letter } } },
-    );
+    const part = "aAX".includes(letter) ? {} : { metadata: { annotations: { revision: letter } } };
     return {
       apiVersion: "apps/v1",
       kind: "ControllerRevision",
@@ -78,7 +74,7 @@ function revisionsOf(set: ManifestSpec, letters: string): readonly ManifestSpec[
         labels: { ...(!"Xu".includes(letter) && LABELS), [keys.REVISION_HASH_LABEL]: name },
         ...(letter === letter.toLowerCase() && controlledBy(kind, "web")),
       },
-      data: { spec: { template: { ...template, $patch: "replace" } } },
+      data: { spec: { template: { ...overlay(spec.template, part), $patch: "replace" } } },
       revision: i + 1,
     };
   });
@@ -181,13 +177,8 @@ const statefulSetObjects = fc
     const volumeClaimTemplates = claims.map(([name]) => ({ metadata: { name, ...claimMetadata }, spec: CLAIM }));
     const template = overlay(TEMPLATE, ownVolumes);
     const replicas = Math.max(0, pods.length + more);
-    const plain = setOf("StatefulSet", metadata, {
-      ...spec,
-      replicas,
-      serviceName: "web",
-      template,
-      volumeClaimTemplates,
-    });
+    const own = { replicas, serviceName: "web", template, volumeClaimTemplates };
+    const plain = workloadOf("StatefulSet", metadata, { ...spec, ...own });
     const set = overlay(overlay(plain, optional), { spec: rare });
     const status = { replicas: pods.length, currentRevision: revisionAt(letters, currentBehind) };
     const members = [pods[0]!, ...pods].flatMap((pod, ordinal) => {
@@ -197,10 +188,7 @@ const statefulSetObjects = fc
       const behind = updated === null ? any : Number(ordinal <= pods.length - updated);
       const identity = { [keys.POD_NAME_LABEL]: name, [keys.POD_INDEX_LABEL]: String(ordinal) };
       const labels = { [keys.REVISION_HASH_LABEL]: revisionAt(letters, behind), ...(state === "usual" && identity) };
-      const volumes = claims.map(([claim]) => ({
-        name: claim,
-        persistentVolumeClaim: { claimName: `${claim}-${name}` },
-      }));
+      const volumes = claims.map(([one]) => ({ name: one, persistentVolumeClaim: { claimName: `${one}-${name}` } }));
       return [overlay(pod, { metadata: { name, labels }, spec: { volumes } })];
     });
     if (stranger !== null) members.push(overlay(pods[0]!, { metadata: { name: stranger, ownerReferences: null } }));
@@ -216,29 +204,20 @@ const statefulSetObjects = fc
     return [stored, ...revisionsOf(set, letters), ...members, ...existing];
   });
 
+const statefulSetInputs = changing(
+  statefulSetObjects,
+  [podChange, fc.oneof(workloadChange("statefulsets"), templateChange("statefulsets"))],
+  weighted([5, {}], [2, { allowsMaxUnavailable: true }], [2, { replacesBrokenPods: true }]),
+);
+
+const statefulSetOwners = withFailedAdoption(withOwnerChange(statefulSetInputs, "Pod", "pods"), "statefulsets");
+
 /** A StatefulSet at any stage of an update, whose pods and claims may be missing, surplus or terminating. */
 export const STATEFULSET: Component = withConnectionFaults(["pods", "statefulsets", "controllerrevisions"], {
   weight: 3,
   subject: ofKind("StatefulSet"),
   durationMs: 2100,
-  inputs: withRefusals(
-    withFailedAdoption(
-      withOwnerChange(
-        changing(
-          statefulSetObjects,
-          [podChange, fc.oneof(workloadChange("statefulsets"), templateChange("statefulsets"))],
-          weighted([5, {}], [2, { allowsMaxUnavailable: true }], [2, { replacesBrokenPods: true }]),
-        ),
-        "Pod",
-        "pods",
-      ),
-      "statefulsets",
-    ),
-    "pods",
-    "pods",
-    "persistentvolumeclaims",
-    REVISIONS,
-  ),
+  inputs: withRefusals(statefulSetOwners, "pods", "pods", "persistentvolumeclaims", REVISIONS),
 });
 
 const taint = oneOf(
@@ -302,14 +281,9 @@ const nodeChange = anyOf(
   ),
   ...[null, "web"].map((role) => patching(FIRST_NODE, { metadata: { labels: { role } } })),
   deleting(FIRST_NODE),
-  applying({ apiVersion: "v1", kind: "Node", metadata: { name: "node-6" } }),
+  applying(manifest("v1", "Node", "", "node-6")),
   // A pod may already be bound to this node.
-  applying({
-    apiVersion: "v1",
-    kind: "Node",
-    metadata: { name: "node-4" },
-    spec: { taints: [{ key: "t", effect: "NoExecute" }] },
-  }),
+  applying(manifest("v1", "Node", "", "node-4", { spec: { taints: [{ key: "t", effect: "NoExecute" }] } })),
 );
 
 const daemonSetObjects = fc
@@ -343,7 +317,7 @@ const daemonSetObjects = fc
     states: forEachPod(fc.tuple(revisionsBehind, weighted([18, 0], [1, 1], [2, 4], [1, 7]))),
   })
   .map(({ spec, metadata, placement, nodes, more, letters, pods, isSteady, states, further, keepsFailing }) => {
-    const set = overlay(overlay(setOf("DaemonSet", metadata, spec), further), {
+    const set = overlay(overlay(workloadOf("DaemonSet", metadata, spec), further), {
       spec: { template: { spec: isSteady ? {} : placement } },
     });
     const surges = (set as unknown as DaemonSet).spec.updateStrategy?.rollingUpdate?.maxSurge !== undefined;
@@ -379,34 +353,22 @@ const daemonSetObjects = fc
     ];
   });
 
+const daemonSetInputs = changing(
+  daemonSetObjects,
+  [podChange, fc.oneof(nodeChange, nodeChange, templateChange("daemonsets"))],
+  weighted<object>(
+    [3, {}],
+    [1, { burstReplicas: 1 }],
+    [2, { failedPodsBackoffUs: 200_000, failedPodsBackoffMaxUs: 500_000 }],
+  ),
+);
+
+const daemonSetOwners = withReplacement(withOwnerChange(daemonSetInputs, "Pod", "pods"), "daemonsets");
+
 /** A DaemonSet at any stage of an update, whose nodes may have no pod, several, or one that must not run there. */
 export const DAEMONSET: Component = withConnectionFaults(["pods", "pods", "daemonsets", "controllerrevisions"], {
   weight: 3,
   subject: ofKind("DaemonSet"),
   durationMs: 2100,
-  inputs: withRefusals(
-    withFailedAdoption(
-      withReplacement(
-        withOwnerChange(
-          changing(
-            daemonSetObjects,
-            [podChange, fc.oneof(nodeChange, nodeChange, templateChange("daemonsets"))],
-            weighted<object>(
-              [3, {}],
-              [1, { burstReplicas: 1 }],
-              [2, { failedPodsBackoffUs: 200_000, failedPodsBackoffMaxUs: 500_000 }],
-            ),
-          ),
-          "Pod",
-          "pods",
-        ),
-        "daemonsets",
-      ),
-      "daemonsets",
-    ),
-    "pods",
-    "pods",
-    "pods",
-    REVISIONS,
-  ),
+  inputs: withRefusals(withFailedAdoption(daemonSetOwners, "daemonsets"), "pods", "pods", "pods", REVISIONS),
 });

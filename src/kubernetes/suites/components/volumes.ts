@@ -9,6 +9,7 @@ import { listOf } from "../shared/draws.ts";
 import { objectRef, podRef } from "../shared/episode.ts";
 import { deleting, patching, reporting } from "../shared/features/lifecycle/actions.ts";
 import { overlay } from "../shared/overlay.ts";
+import { storageClass } from "../shared/workloads.ts";
 import { changes } from "./changes.ts";
 import { ago, type Component, controlledBy, ofKind, oneOf, withProbability } from "./component.ts";
 import { anyNode, nodeChange, nodeOf, nodeState } from "./nodes.ts";
@@ -125,20 +126,15 @@ const volumeParts = fc.tuple(
   withProbability(0.08, oneOf({ metadata: DELETED })),
 );
 
-const storageClass: Arbitrary<ManifestSpec> = fc
+const anyClass: Arbitrary<ManifestSpec> = fc
   .tuple(
     fc.constantFrom(DRIVER, keys.NO_PROVISIONER),
     weighted([3, "Immediate"], [1, "WaitForFirstConsumer"]),
     fc.constantFrom("Retain", "Delete"),
   )
-  .map(([provisioner, volumeBindingMode, reclaimPolicy]) => ({
-    apiVersion: "storage.k8s.io/v1",
-    kind: "StorageClass",
-    metadata: { name: "fast" },
-    provisioner,
-    volumeBindingMode,
-    reclaimPolicy,
-  }));
+  .map(([provisioner, volumeBindingMode, reclaimPolicy]) =>
+    storageClass("fast", { provisioner, volumeBindingMode, reclaimPolicy }),
+  );
 
 /** Claims and volumes in every stage of their binding, with a storage class and perhaps a pod. */
 export const VOLUME_BINDER: Component = {
@@ -148,7 +144,7 @@ export const VOLUME_BINDER: Component = {
     .record({
       claims: listOf(claimParts, 1, 2),
       volumes: listOf(volumeParts, 0, 3),
-      others: fc.tuple(storageClass, somePods("web", 1, usage)),
+      others: fc.tuple(anyClass, somePods("web", 1, usage)),
       workload: changes(
         fc.constantFrom(
           deleting(claimRef(1)),
@@ -162,9 +158,9 @@ export const VOLUME_BINDER: Component = {
         2,
       ),
     })
-    .map(({ claims, volumes, others: [storageClass, pods], workload }) => ({
+    .map(({ claims, volumes, others: [ofClaims, pods], workload }) => ({
       objects: [
-        storageClass,
+        ofClaims,
         ...claims.map((parts, i) => claimOf(i + 1, ...parts)),
         ...volumes.map((parts, i) => volumeOf(i + 1, ...parts)),
         ...pods,

@@ -3,7 +3,6 @@ import { outage } from "../../../engine/generators/episode.ts";
 import { fc } from "../../../engine/harness/suite/fast-check.ts";
 import type { Fault } from "../../../engine/simulator/faults.ts";
 import type { ClusterOperation } from "../../cluster/scenario/operations.ts";
-import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
 import {
   drawEpisode,
   type EpisodeGenerator,
@@ -37,10 +36,6 @@ function manifest(name: string, app: string, type: Type, clusterIP: string, node
   return { apiVersion: "v1", kind: "Service", metadata: { name, namespace: "default" }, spec };
 }
 
-function create(atMs: number, session: number, object: ManifestSpec): ClusterOperation {
-  return { kind: "create", atMs, session, objects: [object], manifests: [] };
-}
-
 function remove(atMs: number, session: number, name: string): ClusterOperation {
   return kubectl.delete(atMs, session, objectRef("services", "default", name));
 }
@@ -58,10 +53,10 @@ export const competingServices: EpisodeGenerator<NetworkEpisodeContext> = (conte
   }).map(({ atMs, app, offset, type, apartMs, afterMs, count }) => {
     const clusterIP = `${ADDRESS_PREFIX}${FIRST_ADDRESS + offset}`;
     const service = (name: string) => manifest(`r${offset}-${name}`, app, type, clusterIP, FIRST_PORT + offset);
-    const workload = Array.from({ length: count }, (_, i) => create(atMs + i * apartMs, i, service(`${i}`)));
+    const workload = Array.from({ length: count }, (_, i) => kubectl.create(atMs + i * apartMs, i, [service(`${i}`)]));
     const later = atMs + count * apartMs + 1500;
     return {
-      workload: [...workload, remove(later, 0, `r${offset}-0`), create(later + afterMs, 1, service("late"))],
+      workload: [...workload, remove(later, 0, `r${offset}-0`), kubectl.create(later + afterMs, 1, [service("late")])],
     };
   });
 
@@ -85,7 +80,7 @@ export const serviceChurn: EpisodeGenerator<NetworkEpisodeContext> = (context) =
     return {
       faults,
       workload: [
-        ...names.map((name, i) => create(atMs + i * everyMs, i % 3, manifest(name, app, type, "", 0))),
+        ...names.map((name, i) => kubectl.create(atMs + i * everyMs, i % 3, [manifest(name, app, type, "", 0)])),
         ...names.map((name, i) => remove(atMs + count * everyMs + staysMs + i * everyMs, i % 3, name)),
       ],
     };
@@ -122,7 +117,7 @@ export const transientNode: EpisodeGenerator<NetworkEpisodeContext> = (context) 
   }).map(({ atMs, heldMs, staysMs, isReplaced, holdsReads }) => {
     const node = { apiVersion: "v1", kind: "Node", metadata: { name: "transient" } };
     const life = (fromMs: number, forMs: number) => [
-      create(fromMs, 2, node),
+      kubectl.create(fromMs, 2, [node]),
       kubectl.delete(fromMs + forMs, 2, nodeRef("transient")),
     ];
     const hold = (request: string, durationMs: number) => heldRequests(context, request, { atMs }, durationMs);

@@ -2,6 +2,7 @@ import { inTimeOrder, weighted } from "../../../engine/generators/arbitrary.ts";
 import { type Arbitrary, fc } from "../../../engine/harness/suite/fast-check.ts";
 import { decode } from "../../../engine/harness/suite/schema.ts";
 import type { Profile } from "../../../engine/harness/suite/suite.ts";
+import { sumBy } from "../../../engine/simulator/collections.ts";
 import {
   CLUSTER_CIDR,
   type NetworkScenario,
@@ -123,10 +124,7 @@ function withTraffic(base: ClusterScenario, profile: Profile, isGiven: boolean):
   const backends = backendsOf(objects);
   const ofUser = { onNodes: userServiceTrafficPlans(objects).slice(0, USER_PLANS_MAX), outside: [] };
   if (backends.length === 0) return fc.constant(withServices(base, [], ofUser, {}, []));
-  const pods = backends.reduce(
-    (sum, { resource, replicas }) => sum + (resource === "daemonsets" ? nodes : replicas),
-    0,
-  );
+  const pods = sumBy(backends, ({ resource, replicas }) => (resource === "daemonsets" ? nodes : replicas));
   return fc
     .record({
       services: isGiven ? fc.constant([]) : servicePlansFor(backends.map(({ name }) => name)),

@@ -67,11 +67,7 @@ const serviceChanges: EpisodeGenerator<NetworkEpisodeContext> = (context) =>
 
 type ServiceField = "selector" | "ports" | "type" | "policy" | "externalPolicy" | "sticky";
 
-function changeOf(
-  plan: ServicePlan,
-  field: ServiceField,
-  { backends }: NetworkEpisodeContext,
-): readonly [object, object] {
+function changeOf(plan: ServicePlan, field: ServiceField, { backends }: NetworkEpisodeContext): [object, object] {
   const { spec } = serviceManifest(plan) as { readonly spec: Readonly<Record<string, unknown>> };
   const back = (field: string) => ({ [field]: spec[field] ?? null });
   // A headless service has no type, traffic policy or session affinity to change.
@@ -177,27 +173,16 @@ const staleProxy: EpisodeGenerator<NetworkEpisodeContext> = (context) =>
     durationMs: fc.integer({ min: 500, max: 8000 }),
   }).map(({ atMs, to, from, mode, durationMs }) => {
     const link = { atMs, durationMs, from, to };
-    return { faults: [lagOf(mode, link)] };
+    const faults: Record<typeof mode, Fault> = {
+      clog: { kind: "clog", ...link },
+      lost: { kind: "link", ...link, loss: 1 },
+      slow: { kind: "link", ...link, delayMs: 1500 },
+      // Services and endpoint slices make the rules together; here one of them is behind the other.
+      services: { kind: "clog", ...link, messages: ["apiWatchEvents services"] },
+      slices: { kind: "clog", ...link, messages: ["apiWatchEvents endpointslices"] },
+    };
+    return { faults: [faults[mode]] };
   });
-
-function lagOf(
-  mode: "clog" | "lost" | "slow" | "services" | "slices",
-  link: { readonly atMs: number; readonly durationMs: number; readonly from: string; readonly to: string },
-): Fault {
-  switch (mode) {
-    case "clog":
-      return { kind: "clog", ...link };
-    case "lost":
-      return { kind: "link", ...link, loss: 1 };
-    case "slow":
-      return { kind: "link", ...link, delayMs: 1500 };
-    // Services and endpoint slices make the rules together; here one of them is behind the other.
-    case "services":
-      return { kind: "clog", ...link, messages: ["apiWatchEvents services"] };
-    case "slices":
-      return { kind: "clog", ...link, messages: ["apiWatchEvents endpointslices"] };
-  }
-}
 
 /** Two nodes cannot reach each other, while the masters reach both. */
 const nodePartition: EpisodeGenerator<NetworkEpisodeContext> = (context) => {
@@ -212,9 +197,7 @@ const nodePartition: EpisodeGenerator<NetworkEpisodeContext> = (context) => {
     const second = (first + by) % nodes.length;
     const cut = (from: string, to: string): Fault => ({ kind: "link", atMs, durationMs, from, to, loss: 1 });
     const { proxies, runtimes } = context.cast;
-    return {
-      faults: [cut(proxies[first]!, runtimes[second]!), cut(runtimes[second]!, proxies[first]!)],
-    };
+    return { faults: [cut(proxies[first]!, runtimes[second]!), cut(runtimes[second]!, proxies[first]!)] };
   });
 };
 

@@ -7,10 +7,11 @@ import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
 import { changes } from "../components/changes.ts";
 import { type Component, ofKind, oneOf, withProbability } from "../components/component.ts";
 import { SERVICE, SLICE, zone, zonedNode } from "../components/endpoints.ts";
-import { listOf, some } from "../shared/draws.ts";
+import { listOf } from "../shared/draws.ts";
 import { nodeRef } from "../shared/episode.ts";
 import { type Action, deleting, patching, reporting } from "../shared/features/lifecycle/actions.ts";
 import { overlay } from "../shared/overlay.ts";
+import { manifest } from "../shared/workloads.ts";
 import { conditions, foreignSliceManifest, PORTS, placeOf, slicePorts } from "./manual-slices.ts";
 
 const CLUSTER_IP = "10.96.0.10";
@@ -60,22 +61,13 @@ const service: Arbitrary<ManifestSpec> = fc
       ...(isBalanced && policies[1] === "Local" && { healthCheckNodePort: 30_999 }),
       ...affinity,
     };
-    return {
-      apiVersion: "v1",
-      kind: "Service",
-      metadata: { name: "web", labels },
-      spec,
-      ...(isBalanced && { status }),
-    };
+    return manifest("v1", "Service", "", "web", { metadata: { labels }, spec, ...(isBalanced && { status }) });
   });
 
 /** A second Service, with the same external address. Slices may move to it. */
-const OTHER: ManifestSpec = {
-  apiVersion: "v1",
-  kind: "Service",
-  metadata: { name: "other" },
+const OTHER = manifest("v1", "Service", "", "other", {
   spec: { clusterIP: "10.96.0.11", externalIPs: [EXTERNAL_IP], ports: PORTS },
-};
+});
 
 const ADDRESSES = ["10.244.1.1", "10.244.1.2", "10.244.2.1", "10.244.2.2", "10.244.2.3"];
 const places = fc.tuple(...ADDRESSES.map((address, i) => placeOf(address, i, [`node-${address.split(".")[2]}`])));

@@ -3,10 +3,11 @@ import { sampleArbitrary } from "../../../engine/harness/suite/fast-check.ts";
 import { validate } from "../../../engine/harness/suite/schema.ts";
 import { formatDiagnostics, readManifests } from "../../cluster/manifests/index.ts";
 import { objectsStoredBy } from "../../cluster/scenario/operations.ts";
+import { PRIORITIES } from "../shared/features/scheduling/resources.ts";
 import { SchedulerScenarioSchema, schedulerScenario } from "./arbitrary.ts";
 import { SCHEDULING_EPISODE_KINDS } from "./episodes.ts";
 import { schedulerSuite } from "./suite.ts";
-import { POD_CONSTRAINTS, PRIORITIES, pod } from "./workloads.ts";
+import { POD_CONSTRAINTS, pod } from "./workloads.ts";
 
 const profile = schedulerSuite.profiles["quick"]!;
 const scenarios = Array.from({ length: 150 }, (_, index) => sampleArbitrary(schedulerScenario(profile), 1, index));

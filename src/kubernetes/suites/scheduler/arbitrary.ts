@@ -14,6 +14,7 @@ import { SCHEDULING_QUEUE_NAME } from "../components/system.ts";
 import { type ChaosPlan, withFaultsAndOperations, withFeaturesAndChaos } from "../shared/chaos.ts";
 import { withEarlyEnds } from "../shared/early-end.ts";
 import type { ClusterEpisodeContext } from "../shared/episode.ts";
+import { type NodePlan, nodePlans } from "../shared/features/scheduling/nodes.ts";
 import { schedulerSettings } from "../shared/features/scheduling.ts";
 import { type OperationKind, SESSIONS } from "../shared/operations.ts";
 import { overlay } from "../shared/overlay.ts";
@@ -22,7 +23,6 @@ import { quietSettings, REAL_TIMINGS, SHORT_TIMINGS } from "../shared/timings.ts
 import { IMAGE_BEHAVIOURS } from "../shared/workloads.ts";
 import { SCHEDULING_EPISODE_KINDS, type SchedulingEpisodeKind, schedulingEpisode } from "./episodes.ts";
 import { SCHEDULER_SUITE_FEATURES } from "./features.ts";
-import { type NodePlan, nodePlans } from "./nodes.ts";
 import { OBSTACLES_MS, obstructedPods } from "./obstacles/index.ts";
 import { baseObjects, KINDS, plainPlans } from "./workloads.ts";
 

@@ -69,8 +69,3 @@ export function inPool(pool: string): readonly WorkloadPatch[] {
 export function taintsReplaced(node: string, taints: NodePlan["taints"]): ClusterOperation {
   return kubectl.patch(0, 3, nodeRef(node), { spec: { taints: [POOL_TAINT, ...taints] } });
 }
-
-/** Returns the operation that creates these objects. Unlike `apply`, it does not read them first. */
-export function created(atMs: number, session: number, objects: readonly ManifestSpec[]): ClusterOperation {
-  return { kind: "create", atMs, session, objects, manifests: [] };
-}

@@ -9,7 +9,7 @@ import type { ClusterScenario } from "../../cluster/scenario/scenario.ts";
 import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
 import { listOf, mixture } from "./draws.ts";
 import { episodeStart } from "./episode.ts";
-import { SESSIONS, propagation } from "./operations.ts";
+import { SESSIONS } from "./operations.ts";
 
 /** Changes that any object allows. */
 const METADATA_PATCHES: readonly ManifestSpec[] = [

@@ -30,10 +30,6 @@ export const anyTime: Arbitrary<Time> = fc.oneof(
   fc.nat(16_000).map((ms) => () => ms),
 );
 
-function strategic(object: ObjectRef, patch: ManifestSpec, more: object = {}): Action {
-  return (atMs) => [{ kind: "patch", atMs, session: 0, ...object, type: "strategic", patch, ...more }];
-}
-
 function followedBy(first: Action, gapMs: number, second: Action): Action {
   return (atMs) => [...first(atMs), ...second(atMs + gapMs)];
 }
@@ -44,13 +40,9 @@ export type PodChange = (pod: ManifestSpec, ref: ObjectRef) => Action;
 const seconds = fc.integer({ min: 1, max: 6 });
 const gapMs = fc.constantFrom(1, 400, 1500);
 
-export const deletion = fc
+export const deletion: Arbitrary<PodChange> = fc
   .constantFrom({}, {}, { gracePeriodSeconds: 0 }, { gracePeriodSeconds: 1 }, { gracePeriodSeconds: 5 })
-  .map(
-    (options): PodChange =>
-      (_, ref) =>
-        deleting(ref, options),
-  );
+  .map((options) => (_, ref) => deleting(ref, options));
 
 const secondDeletion = fc.tuple(gapMs, fc.nat(6)).map(
   ([ms, gracePeriodSeconds]): PodChange =>
@@ -64,10 +56,8 @@ const heldDeletion = fc.constant<PodChange>((_, ref) =>
 );
 
 /** Another pod takes the name while the containers of this one still stop. */
-const replacement = gapMs.map(
-  (ms): PodChange =>
-    (pod, ref) =>
-      followedBy(deleting(ref, { gracePeriodSeconds: 0 }), ms, applying(pod)),
+const replacement: Arbitrary<PodChange> = gapMs.map(
+  (ms) => (pod, ref) => followedBy(deleting(ref, { gracePeriodSeconds: 0 }), ms, applying(pod)),
 );
 
 const newImage = fc.tuple(fc.nat(5), weighted([5, IMAGES.v2], [1, IMAGES.missing])).map(
@@ -77,18 +67,16 @@ const newImage = fc.tuple(fc.nat(5), weighted([5, IMAGES.v2], [1, IMAGES.missing
       const places = ["containers", "initContainers"].flatMap((list) =>
         (spec[list] ?? []).map(({ name }) => ({ [list]: [{ name, image }] })),
       );
-      return strategic(ref, { spec: places[choice % places.length] });
+      return patching(ref, { spec: places[choice % places.length] }, { type: "strategic" });
     },
 );
 
-const deadline = seconds.map(
-  (activeDeadlineSeconds): PodChange =>
-    (_, ref) =>
-      patching(ref, { spec: { activeDeadlineSeconds } }),
+const deadline: Arbitrary<PodChange> = seconds.map(
+  (activeDeadlineSeconds) => (_, ref) => patching(ref, { spec: { activeDeadlineSeconds } }),
 );
 
 /** A controller or a person writes the pod's status. */
-const foreignStatus = fc
+const foreignStatus: Arbitrary<PodChange> = fc
   .oneof(
     otherField,
     fc.constantFrom(
@@ -98,11 +86,7 @@ const foreignStatus = fc
       { conditions: [{ type: GATE, status: "True" }] },
     ),
   )
-  .map(
-    (status): PodChange =>
-      (_, ref) =>
-        strategic(ref, { status }, { subresource: "status" }),
-  );
+  .map((status) => (_, ref) => patching(ref, { status }, { type: "strategic", subresource: "status" }));
 
 const anyChange: Arbitrary<PodChange> = mixture(
   [3, deletion],
@@ -160,14 +144,12 @@ function criCall(name: string): string {
 export const point: Arbitrary<Pick<ClusterOperation, "on">> = rarely(3, fc.record({ on: step }));
 
 /** Generates a change of a pod. A single operation may wait for a step of the kubelet. */
-export const podChange = fc.tuple(anyChange, point).map(
-  ([change, on]): PodChange =>
-    (pod, ref) =>
-    (atMs) => {
-      const operations = change(pod, ref)(atMs);
-      return operations.length === 1 ? [{ ...operations[0]!, ...on }] : operations;
-    },
-);
+export const podChange: Arbitrary<PodChange> = fc
+  .tuple(anyChange, point)
+  .map(([change, on]) => (pod, ref) => (atMs) => {
+    const operations = change(pod, ref)(atMs);
+    return operations.length === 1 ? [{ ...operations[0]!, ...on }] : operations;
+  });
 
 const durationMs = fc.constantFrom(50, 500, 2000, 4000);
 
@@ -189,15 +171,15 @@ export const brokenStart: Arbitrary<(start: Trigger) => Fault> = fc
   )
   .map(
     ([stop, call, edge]) =>
-      ({ atMs }) =>
-        stop({ atMs, on: onSend(KUBELET, criCall(call), 1, edge) }),
+      (start) =>
+        stop({ atMs: start.atMs, on: onSend(KUBELET, criCall(call), 1, edge) }),
   );
 
 /** The network fails just when the kubelet writes a status, so that the request or its answer is lost. */
 const lostStatus = fc.tuple(outageOf("partition", KUBELET), fc.constantFrom("before", "after")).map(
   ([cut, edge]) =>
-    ({ atMs }: Trigger) =>
-      cut({ atMs, on: onSend(KUBELET, STATUS_WRITE, 1, edge) }),
+    (start: Trigger) =>
+      cut({ atMs: start.atMs, on: onSend(KUBELET, STATUS_WRITE, 1, edge) }),
 );
 
 export const fault: Arbitrary<(start: Trigger) => Fault> = mixture(

@@ -193,37 +193,30 @@ export const kubeletInputs: Arbitrary<Inputs> = fc
     block: sometimes(0.08, fc.tuple(fc.integer({ min: 100, max: 3000 }), addressBlock)),
     settings,
   })
-  .map(
-    ({
-      story: { focusMs, lives, faults, ofNode },
-      needed,
-      other,
-      block,
-      settings: { calls, kubelet, pods, ...runtime },
-    }) => {
-      const parts = lives.map((life, i) =>
-        partsOf(i, i === 0 && needed ? { ...life, plan: withDependency(life.plan, needed[1]) } : life, focusMs),
-      );
-      const others = [needed && ([needed[0], needed[1].change] as const), ofNode, other].flatMap((one) =>
-        one ? [[one[0](focusMs), one[1]] as const] : [],
-      );
-      const config = {
-        ...BASE.config,
-        // The kubelet waits for volumes and addresses only in a cluster with these controllers. Operations do their work.
-        controllers: { ...(needed && { "persistentvolume-attach-detach": {} }), ...(block && { "node-ipam": {} }) },
-        kubelet: { ...BASE.config.kubelet, ...kubelet },
-        runtime: { ...BASE.config.runtime, ...calls },
-      };
-      const images = [...BASE.images, ...parts.flatMap((part) => part.images)];
-      const classes = lives.length > 2 ? [PRIORITY_CLASS] : [];
-      return {
-        objects: [...parts.flatMap((part) => part.objects), ...(needed?.[1].objects ?? []), ...classes],
-        workload: inOrder([...parts.flatMap((part) => part.actions), ...others, ...(block ? [block] : [])]),
-        faults: faults.map(([at, on, faultAt]) => faultAt({ atMs: at(focusMs), ...on })),
-        system: { ...BASE, ...runtime, node: { ...BASE.node, pods }, images, config },
-      };
-    },
-  );
+  .map(({ story: { focusMs, lives, faults, ofNode }, needed, other, block, settings }) => {
+    const { calls, kubelet, pods, ...runtime } = settings;
+    const parts = lives.map((life, i) =>
+      partsOf(i, i === 0 && needed ? { ...life, plan: withDependency(life.plan, needed[1]) } : life, focusMs),
+    );
+    const others = [needed && ([needed[0], needed[1].change] as const), ofNode, other].flatMap((one) =>
+      one ? [[one[0](focusMs), one[1]] as const] : [],
+    );
+    const config = {
+      ...BASE.config,
+      // The kubelet waits for volumes and addresses only in a cluster with these controllers. Operations do their work.
+      controllers: { ...(needed && { "persistentvolume-attach-detach": {} }), ...(block && { "node-ipam": {} }) },
+      kubelet: { ...BASE.config.kubelet, ...kubelet },
+      runtime: { ...BASE.config.runtime, ...calls },
+    };
+    const images = [...BASE.images, ...parts.flatMap((part) => part.images)];
+    const classes = lives.length > 2 ? [PRIORITY_CLASS] : [];
+    return {
+      objects: [...parts.flatMap((part) => part.objects), ...(needed?.[1].objects ?? []), ...classes],
+      workload: inOrder([...parts.flatMap((part) => part.actions), ...others, ...(block ? [block] : [])]),
+      faults: faults.map(([at, on, faultAt]) => faultAt({ atMs: at(focusMs), ...on })),
+      system: { ...BASE, ...runtime, node: { ...BASE.node, pods }, images, config },
+    };
+  });
 
 /** Returns the object, the images and the timed actions of the pod with this index. */
 function partsOf(index: number, { plan, created, changes }: Life, focusMs: number) {

@@ -1,11 +1,12 @@
 import { weighted } from "../../../../engine/generators/arbitrary.ts";
-import { onSend, outage } from "../../../../engine/generators/episode.ts";
+import { onSend, outage, type Trigger } from "../../../../engine/generators/episode.ts";
 import { fc } from "../../../../engine/harness/suite/fast-check.ts";
 import type { Fault } from "../../../../engine/simulator/faults.ts";
 import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
 import type { ManifestSpec } from "../../../cluster/scenario/schema.ts";
 import type { Topology } from "../../../cluster/system/process-ids.ts";
 import { type ClusterEpisodeContext, kubectl, podRef } from "../../shared/episode.ts";
+import { heldFromServers, serverRestarts } from "../../shared/episodes/watch-delays.ts";
 
 export const LEADER = "schedulerLeader";
 
@@ -31,11 +32,7 @@ export const schedulerPoint = fc
   .map(([detail, nth]) => (detail === null ? { ...AT_ATTEMPT, nth } : onSend(LEADER, detail, nth)));
 
 /** Applies objects one at a time, `everyMs` apart. */
-export function applyInSequence(
-  objects: readonly ManifestSpec[],
-  atMs: number,
-  { everyMs = 0, session = 2 }: { readonly everyMs?: number; readonly session?: number } = {},
-): readonly ClusterOperation[] {
+export function applyInSequence(objects: readonly ManifestSpec[], atMs: number, { everyMs = 0, session = 2 } = {}) {
   return objects.map((object, i) => kubectl.apply(atMs + i * everyMs, session, [object]));
 }
 
@@ -45,50 +42,25 @@ export function podDeleted(name: string, atMs: number, more: object = {}): Clust
 }
 
 /**
- * Delays messages from API servers to the active scheduler. Link faults are not used, because they would not affect the
- * API server on the scheduler's own host.
+ * The active scheduler, or another process, gets watch events late, for one resource or for all. Link faults are not
+ * used, because they would not affect the API server on the scheduler's own host.
  */
-function delayMessages(
-  { apiServers }: Topology,
-  messages: readonly string[],
-  when: object,
-  durationMs: number,
-  to = LEADER,
-): readonly Fault[] {
-  return apiServers.map(
-    (from) => ({ kind: "clog", ...when, durationMs, from, to, messages }) as Extract<Fault, { kind: "clog" }>,
-  );
-}
-
-/** The active scheduler, or another process, gets watch events late, for one resource or for all. */
-export function watchDelay(
-  topology: Topology,
-  atMs: number,
-  durationMs: number,
-  resource: string | null,
-  to = LEADER,
-): readonly Fault[] {
-  return delayMessages(
-    topology,
-    [resource === null ? "apiWatchEvents" : `apiWatchEvents ${resource}`],
-    { atMs },
-    durationMs,
-    to,
-  );
+export function watchDelay(cast: Topology, atMs: number, durationMs: number, resource: string | null, to = LEADER) {
+  const message = resource === null ? "apiWatchEvents" : `apiWatchEvents ${resource}`;
+  return heldFromServers(cast, to, message, { atMs }, durationMs);
 }
 
 /**
  * The active scheduler gets no watch events, and then the API servers restart without their history. The scheduler has
  * to list all objects again, and never learns of objects that were created and deleted in between.
  */
-export function watchEventLoss(topology: Topology, atMs: number, forMs: number): readonly Fault[] {
-  const kills = topology.apiServers.map((target): Fault => ({ kind: "kill", atMs: atMs + forMs, target, downMs: 200 }));
-  return [...delayMessages(topology, ["apiWatchEvents"], { atMs }, forMs + 1000), ...kills];
+export function watchEventLoss(cast: Topology, atMs: number, forMs: number): readonly Fault[] {
+  return [...watchDelay(cast, atMs, forMs + 1000, null), ...serverRestarts(cast, { atMs: atMs + forMs }, 200)];
 }
 
 /** Requests of the active scheduler succeed, but their answers are late. */
-export function delayedResponses(topology: Topology, when: object, durationMs: number): readonly Fault[] {
-  return delayMessages(topology, ["apiAnswer"], when, durationMs);
+export function delayedResponses(cast: Topology, when: Trigger, durationMs: number): readonly Fault[] {
+  return heldFromServers(cast, LEADER, "apiAnswer", when, durationMs);
 }
 
 /** The kinds of fault for the active scheduler. */

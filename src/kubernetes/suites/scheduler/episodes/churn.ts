@@ -17,7 +17,7 @@ import {
 } from "../../shared/episode.ts";
 import { nodeChange, nodePlans, toleration } from "../../shared/features/scheduling/nodes.ts";
 import { IMAGES } from "../../shared/workloads.ts";
-import { bareNode, created, inPool, taintsReplaced } from "../bare-nodes.ts";
+import { bareNode, inPool, taintsReplaced } from "../bare-nodes.ts";
 import { placedPodPlan, pod } from "../workloads.ts";
 import { podDeleted, schedulerFault, schedulerFaults, schedulerPoint } from "./actions.ts";
 
@@ -69,7 +69,7 @@ function churn(site: Site): Arbitrary<ClusterEpisode> {
     const lists = groups.map(({ plan, count, more }) =>
       Array.from({ length: count }, (_, i) => pod(`${plan.app}-${id}-${i + 1}`, plan, more)),
     );
-    const arrivals = lists.map((list, i) => created(atMs + groups[i]!.afterMs, i % 3, list));
+    const arrivals = lists.map((list, i) => kubectl.create(atMs + groups[i]!.afterMs, i % 3, list));
     const when = fc.record(
       { atMs: fc.integer({ min: atMs, max: atMs + 8000 }), on: schedulerPoint },
       { requiredKeys: ["atMs"] },
@@ -142,6 +142,6 @@ export const barePodChurn: EpisodeGenerator = (given) =>
         const labels = { ...plan.labels, [ZONE_LABEL]: `zone-${(i % 2) + 1}` };
         return bareNode(nodes[i]!, POOL, { ...plan, labels, images: images[i]! });
       });
-      return { workload: [created(atMs, 0, objects), ...workload], faults };
+      return { workload: [kubectl.create(atMs, 0, objects), ...workload], faults };
     });
   });

@@ -10,7 +10,7 @@ import {
   nodeRef,
   workloadRef,
 } from "../../shared/episode.ts";
-import { DEDICATED, DISK } from "../nodes.ts";
+import { DEDICATED, DISK } from "../../shared/features/scheduling/nodes.ts";
 import { pod, podPlan } from "../workloads.ts";
 import {
   applyInSequence,
@@ -67,8 +67,8 @@ export const allNodesUnschedulable: EpisodeGenerator = (context) => {
     faultKind: schedulerFault,
     faultMs: fc.integer({ min: 200, max: 4000 }),
   }).map(({ atMs, mode, plan, pods, replicas, closedMs, faultKind, faultMs }) => {
-    const close = cast.nodes.map((node, i) => closeNode(mode, node, atMs + i));
-    const open = cast.nodes.map((node, i) => openNode(mode, node, atMs + closedMs + i * 700));
+    const close = cast.nodes.map((node, i) => CLOSURES[mode](node, atMs + i, false));
+    const open = cast.nodes.map((node, i) => CLOSURES[mode](node, atMs + closedMs + i * 700, true));
     const wishes = mode === "label" ? (["disk"] as const) : [];
     const added = applyInSequence([pod("stray", { ...pods, app: "stray", friend: "w1", wishes })], atMs + 200);
     const scaled: ClusterOperation[] = plan === null ? [] : [kubectl.scale(atMs + 300, 2, workloadRef(plan), replicas)];
@@ -79,31 +79,15 @@ export const allNodesUnschedulable: EpisodeGenerator = (context) => {
   });
 };
 
-function closeNode(mode: "cordon" | "taint" | "label", node: string, atMs: number): ClusterOperation {
-  switch (mode) {
-    case "cordon":
-      return { kind: "cordon", atMs, session: 0, node };
-    case "taint":
-      return { kind: "taint", atMs, session: 0, node, key: DEDICATED, value: "", effect: "NoSchedule", remove: false };
-    case "label":
-      return withDisk("hdd", node, atMs);
-  }
-}
+/** The operations that close a node to the pods of an episode, or open it again. */
+const CLOSURES: Record<"cordon" | "taint" | "label", (node: string, atMs: number, opens: boolean) => ClusterOperation> =
+  {
+    cordon: (node, atMs, opens) => ({ kind: opens ? "uncordon" : "cordon", atMs, session: 0, node }),
+    taint: (node, atMs, remove) => ({ kind: "taint", atMs, session: 0, node, ...TAINT, remove }),
+    label: (node, atMs, opens) => kubectl.label(atMs, 0, nodeRef(node), { [DISK]: opens ? "ssd" : "hdd" }),
+  };
 
-function withDisk(disk: string, node: string, atMs: number): ClusterOperation {
-  return kubectl.label(atMs, 0, nodeRef(node), { [DISK]: disk });
-}
-
-function openNode(mode: "cordon" | "taint" | "label", node: string, atMs: number): ClusterOperation {
-  switch (mode) {
-    case "cordon":
-      return { kind: "uncordon", atMs, session: 0, node };
-    case "taint":
-      return { ...closeNode(mode, node, atMs), remove: true } as ClusterOperation;
-    case "label":
-      return withDisk("ssd", node, atMs);
-  }
-}
+const TAINT = { key: DEDICATED, value: "", effect: "NoSchedule" } as const;
 
 /** A node is uncordoned during the scheduling attempt or the binding of a pod that waits for it. */
 export const uncordonDuringAttempt: EpisodeGenerator = (context) => {
@@ -115,12 +99,12 @@ export const uncordonDuringAttempt: EpisodeGenerator = (context) => {
     node: fc.constantFrom(...cast.nodes),
     isUnanswered: fc.boolean(),
   }).map(({ atMs, pods, on, node, isUnanswered }) => {
-    const close = cast.nodes.map((name) => closeNode("cordon", name, atMs));
+    const close = cast.nodes.map((name) => CLOSURES.cordon(name, atMs, false));
     const workload: ClusterOperation[] = [
       ...close,
       ...applyInSequence([pod("opened", { ...pods, app: "opened", friend: "w1", wishes: [] })], atMs + 300),
       { kind: "uncordon", atMs: atMs + 200, on, session: 1, node },
-      ...cast.nodes.map((name) => openNode("cordon", name, atMs + 9000)),
+      ...cast.nodes.map((name) => CLOSURES.cordon(name, atMs + 9000, true)),
     ];
     const faults = isUnanswered ? delayedResponses(cast, { atMs: atMs + 200, on }, 2000) : [];
     return { workload, faults };

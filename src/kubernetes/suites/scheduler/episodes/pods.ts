@@ -1,14 +1,15 @@
 import { weighted } from "../../../../engine/generators/arbitrary.ts";
-import { onSend, type Trigger } from "../../../../engine/generators/episode.ts";
+import { onSend, outage } from "../../../../engine/generators/episode.ts";
 import { fc } from "../../../../engine/harness/suite/fast-check.ts";
 import type { Fault } from "../../../../engine/simulator/faults.ts";
 import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
 import type { ManifestSpec } from "../../../cluster/scenario/schema.ts";
-import type { Topology } from "../../../cluster/system/process-ids.ts";
 import { drawEpisode, type EpisodeGenerator, episodeStart, kubectl, objectRef, podRef } from "../../shared/episode.ts";
+import { serverRestarts } from "../../shared/episodes/watch-delays.ts";
+import type { Priority } from "../../shared/features/scheduling/resources.ts";
 import { appSelector } from "../../shared/features/scheduling/topology.ts";
 import { IMAGES } from "../../shared/workloads.ts";
-import { type Priority, placedPodPlan, pod, podPlan, replicaSetOf } from "../workloads.ts";
+import { placedPodPlan, pod, podPlan, replicaSetOf } from "../workloads.ts";
 import {
   AT_ATTEMPT,
   applyInSequence,
@@ -52,30 +53,15 @@ export const interruptedRequest: EpisodeGenerator = (context) => {
     const list = Array.from({ length: count }, (_, i) => pod(`cut-${i + 1}`, { ...pods, app: "cut", friend: "w1" }));
     const workload = [...applyInSequence(list, atMs + 100, { everyMs })];
     if (mode === "withdrawn") workload.push(podDeleted("cut-1", atMs + 100, { on }));
-    return { faults: mode === "withdrawn" ? [] : interruptions(mode, cast, { atMs, on }, durationMs), workload };
+    const faults = {
+      kill: [outage("kill", { atMs, on }, "self", durationMs)],
+      unanswered: delayedResponses(cast, { atMs, on }, durationMs),
+      server: serverRestarts(cast, { atMs, on }, Math.min(durationMs, 600)),
+      withdrawn: [],
+    };
+    return { faults: faults[mode], workload };
   });
 };
-
-function interruptions(
-  mode: "kill" | "unanswered" | "server",
-  topology: Topology,
-  when: Trigger,
-  durationMs: number,
-): readonly Fault[] {
-  switch (mode) {
-    case "kill":
-      return [{ kind: "kill", ...when, target: "self", downMs: durationMs }];
-    case "unanswered":
-      return delayedResponses(topology, when, durationMs);
-    case "server":
-      return topology.apiServers.map((target) => ({
-        kind: "kill",
-        ...when,
-        target,
-        downMs: Math.min(durationMs, 600),
-      }));
-  }
-}
 
 const important = fc.constantFrom<Priority[]>("high", "urgent", "urgent", "patient");
 
@@ -121,8 +107,7 @@ export const preemptingPods: EpisodeGenerator = (context) => {
     const faults: Fault[] = [...schedulerFaults(drawn.faultKind, context, atMs + drawn.faultAfterMs, drawn.faultMs)];
     const when = { atMs, on: atDeletion };
     if (sideEffect === "unanswered") faults.push(...delayedResponses(context.cast, when, 2000));
-    if (sideEffect === "server")
-      faults.push(...context.cast.apiServers.map((target): Fault => ({ kind: "kill", ...when, target, downMs: 300 })));
+    if (sideEffect === "server") faults.push(...serverRestarts(context.cast, when, 300));
     return { workload, faults };
   });
 };

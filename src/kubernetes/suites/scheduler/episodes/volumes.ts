@@ -1,20 +1,22 @@
 import { weighted } from "../../../../engine/generators/arbitrary.ts";
-import { onSend } from "../../../../engine/generators/episode.ts";
+import { onSend, outage } from "../../../../engine/generators/episode.ts";
 import { fc } from "../../../../engine/harness/suite/fast-check.ts";
 import type { Fault } from "../../../../engine/simulator/faults.ts";
 import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
-import { drawEpisode, type EpisodeGenerator, episodeStart, kubectl } from "../../shared/episode.ts";
-import { CONFINED_CLASS, claimDemand, claimSpec, variedVolumes } from "../../shared/features/scheduling/volumes.ts";
+import { drawEpisode, type EpisodeGenerator, episodeStart, kubectl, objectRef } from "../../shared/episode.ts";
+import { serverRestarts } from "../../shared/episodes/watch-delays.ts";
 import {
+  CONFINED_CLASS,
   claim,
-  claimMountFields,
+  claimDemand,
+  claimSpec,
   IMMEDIATE_CLASS,
   PROVISIONED_CLASS,
-  pod,
-  podPlan,
+  variedVolumes,
   ZONAL_CLASS,
   zonalVolume,
-} from "../workloads.ts";
+} from "../../shared/features/scheduling/volumes.ts";
+import { claimMountFields, pod, podPlan } from "../workloads.ts";
 import { applyInSequence, LEADER, podDeleted, watchDelay } from "./actions.ts";
 
 /**
@@ -48,50 +50,31 @@ export const lateBindingClaims: EpisodeGenerator = (context) => {
     // The claim of this ephemeral volume has the right name, but does not belong to the pod.
     const volumeClaimTemplate = { spec: claimSpec(storageClass) };
     const ephemeral = pod("stored", plan, { volumes: [{ name: "1", ephemeral: { volumeClaimTemplate } }] });
+    const claims = names.map((name, i) => claim(name, storageClass, i === 0 ? demand : {}));
+    const users = names.map((name) => pod(name, plan, claimMountFields(name)));
     const workload: ClusterOperation[] = [
       ...applyInSequence(spares, atMs - 300, { session: 1 }),
-      ...applyInSequence(
-        names.map((name, i) => claim(name, storageClass, i === 0 ? demand : {})),
-        atMs - 200,
-        { session: 1 },
-      ),
-      ...applyInSequence(
-        names.map((name) => pod(name, plan, claimMountFields(name))),
-        atMs,
-        { everyMs: 5 },
-      ),
+      ...applyInSequence(claims, atMs - 200, { session: 1 }),
+      ...applyInSequence(users, atMs, { everyMs: 5 }),
       ...(isEphemeral ? applyInSequence([ephemeral], atMs) : []),
       ...(lateVolume ? applyInSequence([zonalVolume("late", "zone-1")], atMs + 5000) : []),
     ];
-    const faults: Fault[] = [];
-    switch (faultKind) {
-      case "none":
-        break;
-      case "scheduler":
-        faults.push({ kind: "kill", atMs, on, target: "self", downMs: Math.min(durationMs, 2000) });
-        break;
-      case "manager":
-        faults.push({ kind: "kill", atMs, on, target: "managerLeader", downMs: durationMs });
-        break;
-      case "node":
-        for (const node of cast.nodes.slice(0, 2)) workload.push({ kind: "cordon", atMs, on, session: 0, node });
-        break;
-      case "claimDeleted": {
-        workload.push(podDeleted(names[0]!, atMs, { on }));
-        const ref = { resource: "persistentvolumeclaims", namespace: "default", name: names[0]! };
-        workload.push(kubectl.delete(atMs + 1500, 3, ref));
-        workload.push(...applyInSequence([claim(names[0]!, storageClass)], atMs + 4000));
-        workload.push(...applyInSequence([pod(names[0]!, plan, claimMountFields(names[0]!))], atMs + 4200));
-        break;
-      }
-      case "server":
-        faults.push(...cast.apiServers.map((target): Fault => ({ kind: "kill", atMs, on, target, downMs: 300 })));
-        break;
-      case "volumeLag":
-        faults.push(...watchDelay(cast, atMs - 100, 3000, "persistentvolumes"));
-        break;
-    }
-    return { workload, faults };
+    if (faultKind === "node")
+      for (const node of cast.nodes.slice(0, 2)) workload.push({ kind: "cordon", atMs, on, session: 0, node });
+    if (faultKind === "claimDeleted")
+      workload.push(
+        podDeleted(names[0]!, atMs, { on }),
+        kubectl.delete(atMs + 1500, 3, objectRef("persistentvolumeclaims", "default", names[0]!)),
+        ...applyInSequence([claim(names[0]!, storageClass)], atMs + 4000),
+        ...applyInSequence([pod(names[0]!, plan, claimMountFields(names[0]!))], atMs + 4200),
+      );
+    const faults: Partial<Record<typeof faultKind, readonly Fault[]>> = {
+      scheduler: [outage("kill", { atMs, on }, "self", Math.min(durationMs, 2000))],
+      manager: [outage("kill", { atMs, on }, "managerLeader", durationMs)],
+      server: serverRestarts(cast, { atMs, on }, 300),
+      volumeLag: watchDelay(cast, atMs - 100, 3000, "persistentvolumes"),
+    };
+    return { workload, faults: faults[faultKind] ?? [] };
   });
 };
 

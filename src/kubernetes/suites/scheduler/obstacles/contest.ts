@@ -9,10 +9,11 @@ import { type Arbitrary, fc } from "../../../../engine/harness/suite/fast-check.
 import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
 import { listOf, mixture } from "../../shared/draws.ts";
 import { kubectl, objectRef } from "../../shared/episode.ts";
+import type { Priority } from "../../shared/features/scheduling/resources.ts";
 import { IMAGES } from "../../shared/workloads.ts";
-import { bareNode, created, inPool } from "../bare-nodes.ts";
+import { bareNode, inPool } from "../bare-nodes.ts";
 import { podDeleted } from "../episodes/actions.ts";
-import { type PodPlan, type Priority, pod } from "../workloads.ts";
+import { type PodPlan, pod } from "../workloads.ts";
 import { anyNamespace, inNamespace, SECOND_NAMESPACE } from "./namespaces.ts";
 
 const POOL = "full";
@@ -93,20 +94,19 @@ export function contestOf(durationMs: number): Arbitrary<readonly ClusterOperati
       );
       const arrivals = preemptors.flatMap((plan, i) => {
         const name = `preemptor-${i + 1}`;
-        const arrival = created(durationMs / 2 + i * 400, SESSION, [podOfPool(POOL, name, { ...plan, app: name })]);
+        const arrival = kubectl.create(durationMs / 2 + i * 400, SESSION, [
+          podOfPool(POOL, name, { ...plan, app: name }),
+        ]);
         return grace.terminationGracePeriodSeconds === 0
           ? [arrival]
           : [arrival, podDeleted(name, durationMs - i * 300, { session: SESSION })];
       });
-      return [created(0, SESSION, objects), ...starts, ...arrivals];
+      return [kubectl.create(0, SESSION, objects), ...starts, ...arrivals];
     });
 }
 
 /** Gives a pod a start time, as a kubelet would. */
 function started(namespace: string, name: string, second: number): ClusterOperation {
   const status = { startTime: `2026-01-01T00:00:0${second}Z` };
-  return {
-    ...kubectl.patch(0, SESSION, objectRef("pods", namespace, name), { status }),
-    subresource: "status",
-  } as ClusterOperation;
+  return kubectl.patch(0, SESSION, objectRef("pods", namespace, name), { status }, { subresource: "status" });
 }

@@ -11,7 +11,7 @@ import { kubectl, podRef } from "../../shared/episode.ts";
 import { DEDICATED, GPU } from "../../shared/features/scheduling/nodes.ts";
 import { csiNode } from "../../shared/features/scheduling/volumes.ts";
 import { overlay } from "../../shared/overlay.ts";
-import { bareNode, created } from "../bare-nodes.ts";
+import { bareNode } from "../bare-nodes.ts";
 import { AT_ATTEMPT, podDeleted } from "../episodes/actions.ts";
 import { contestOf } from "./contest.ts";
 import { CONTESTED, contender, type Obstacle, type ObstacleTable, occupantOf } from "./obstacle.ts";
@@ -142,18 +142,18 @@ export const obstructedPods: Arbitrary<readonly ClusterOperation[]> = fc
     const arrivalMs = (i: number) => 800 + i * APART_MS;
     const joinMs = arrivalMs(trials.length) + 300;
     return [
-      created(0, 1, [bareNode(CONTESTED, CONTESTED, node), ...objects]),
+      kubectl.create(0, 1, [bareNode(CONTESTED, CONTESTED, node), ...objects]),
       ...trials.flatMap(({ preparation }) => (preparation === undefined ? [] : [{ ...preparation, atMs: 600 }])),
       ...trials.flatMap((trial, i) => operationsOf(trial, arrivalMs(i))),
-      created(joinMs, 1, [bareNode("added", pool, { ...node, ...added })]),
-      ...(csiNodeAfterMs === null ? [] : [created(joinMs + csiNodeAfterMs, 1, [csiNode("added", 1)])]),
+      kubectl.create(joinMs, 1, [bareNode("added", pool, { ...node, ...added })]),
+      ...(csiNodeAfterMs === null ? [] : [kubectl.create(joinMs + csiNodeAfterMs, 1, [csiNode("added", 1)])]),
       ...contest,
     ];
   });
 
 function operationsOf(trial: Trial, atMs: number): readonly ClusterOperation[] {
   const { name, wish, remedy, remedyMs, variant } = trial;
-  const arrival = (more = {}) => created(atMs, 2, [contender(name, name, wish, more)]);
+  const arrival = (more = {}) => kubectl.create(atMs, 2, [contender(name, name, wish, more)]);
   const important = { priorityClassName: "high" };
   const atAttempt = { atMs, on: AT_ATTEMPT };
   const later = { ...remedy, atMs: remedyMs };
@@ -178,7 +178,11 @@ function operationsOf(trial: Trial, atMs: number): readonly ClusterOperation[] {
     }
     case "held": {
       const held = overlay(contender(name, name, wish), { metadata: { finalizers: ["example.com/hold"] } });
-      return [created(atMs, 2, [held]), podDeleted(name, atMs + APART_MS), { ...remedy, atMs: atMs + 2 * APART_MS }];
+      return [
+        kubectl.create(atMs, 2, [held]),
+        podDeleted(name, atMs + APART_MS),
+        { ...remedy, atMs: atMs + 2 * APART_MS },
+      ];
     }
   }
 }

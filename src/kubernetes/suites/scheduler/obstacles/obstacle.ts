@@ -4,7 +4,7 @@ import type { ManifestSpec } from "../../../cluster/scenario/schema.ts";
 import type { WorkloadPatch } from "../../../cluster/scenario/workload-plan.ts";
 import { kubectl, objectRef, podRef } from "../../shared/episode.ts";
 import { IMAGES } from "../../shared/workloads.ts";
-import { created, inPool, POOL } from "../bare-nodes.ts";
+import { inPool, POOL } from "../bare-nodes.ts";
 import { podDeleted } from "../episodes/actions.ts";
 import { pod } from "../workloads.ts";
 
@@ -100,7 +100,7 @@ export function deleteOccupant(name: string): ClusterOperation {
 }
 
 export function createObject(object: ManifestSpec): ClusterOperation {
-  return created(0, 3, [object]);
+  return kubectl.create(0, 3, [object]);
 }
 
 export function relabelPod(name: string, app: string): ClusterOperation {

@@ -9,12 +9,13 @@ import { type Arbitrary, fc } from "../../../../engine/harness/suite/fast-check.
 import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
 import type { WorkloadPatch } from "../../../cluster/scenario/workload-plan.ts";
 import { listOf, mixture } from "../../shared/draws.ts";
+import { kubectl } from "../../shared/episode.ts";
 import { DISK, oneOrTwo, RACK, termWeight } from "../../shared/features/scheduling/nodes.ts";
+import type { Priority } from "../../shared/features/scheduling/resources.ts";
 import { appSelector, preferredPods, requiredPods, spreadPods } from "../../shared/features/scheduling/topology.ts";
 import { overlay } from "../../shared/overlay.ts";
-import { bareNode, created } from "../bare-nodes.ts";
+import { bareNode } from "../bare-nodes.ts";
 import { podDeleted } from "../episodes/actions.ts";
-import type { Priority } from "../workloads.ts";
 import { podOfPool } from "./contest.ts";
 import { anyNamespace, namespacesOfTerm, SECOND_NAMESPACE } from "./namespaces.ts";
 
@@ -73,23 +74,14 @@ const weightedTerm = fc.record({ weight: termWeight, podAffinityTerm: term });
 const small = fc.constant("100m");
 const anySize = fc.constantFrom("100m", "800m", "1200m");
 
+const required = fc.tuple(affinityKind, term).map(([kind, one]) => requiredPods(kind, [one]));
+const preferred = fc.tuple(affinityKind, weightedTerm).map(([kind, one]) => preferredPods(kind, [one]));
+
 const demand = mixture(
   [4, fc.tuple(anySize, spread("DoNotSchedule"))],
   [2, fc.tuple(small, spread("ScheduleAnyway"))],
-  [
-    4,
-    fc.tuple(
-      anySize,
-      fc.tuple(affinityKind, term).map(([kind, one]) => requiredPods(kind, [one])),
-    ),
-  ],
-  [
-    1,
-    fc.tuple(
-      small,
-      fc.tuple(affinityKind, weightedTerm).map(([kind, one]) => preferredPods(kind, [one])),
-    ),
-  ],
+  [4, fc.tuple(anySize, required)],
+  [1, fc.tuple(small, preferred)],
 );
 
 const incomingPod = fc
@@ -128,10 +120,10 @@ export function occupiedDomainsOf(durationMs: number): Arbitrary<readonly Cluste
       const visits = incomingPods.flatMap((plan, i) => {
         const name = `incoming-${i + 1}`;
         return [
-          created(durationMs / 2 + i * 250, SESSION, [podOfPool(POOL, name, plan)]),
+          kubectl.create(durationMs / 2 + i * 250, SESSION, [podOfPool(POOL, name, plan)]),
           podDeleted(name, durationMs - i * 100, { session: SESSION, namespace: plan.namespace }),
         ];
       });
-      return [created(0, SESSION, [SECOND_NAMESPACE, ...objects]), ...visits];
+      return [kubectl.create(0, SESSION, [SECOND_NAMESPACE, ...objects]), ...visits];
     });
 }

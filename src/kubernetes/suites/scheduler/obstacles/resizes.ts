@@ -6,7 +6,7 @@
 import { fc } from "../../../../engine/harness/suite/fast-check.ts";
 import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
 import type { ManifestSpec } from "../../../cluster/scenario/schema.ts";
-import { podRef } from "../../shared/episode.ts";
+import { kubectl, podRef } from "../../shared/episode.ts";
 import { IMAGES } from "../../shared/workloads.ts";
 import { bareNode } from "../bare-nodes.ts";
 import { type Obstacle, type ObstacleTable, occupant, occupantOf, onOwnNode } from "./obstacle.ts";
@@ -16,8 +16,7 @@ const ALL = "1";
 const HALF = "500m";
 
 function reported(name: string, status: ManifestSpec): ClusterOperation {
-  const ref = podRef(occupantOf(name));
-  return { kind: "patch", atMs: 0, session: 3, ...ref, type: "strategic", subresource: "status", patch: { status } };
+  return kubectl.patchStatus(0, 3, podRef(occupantOf(name)), status);
 }
 
 function resizePending(reason: "Deferred" | "Infeasible") {

@@ -19,6 +19,7 @@ import {
   zonalVolume,
 } from "../../shared/features/scheduling/volumes.ts";
 import { overlay } from "../../shared/overlay.ts";
+import { storageClass } from "../../shared/workloads.ts";
 import { bareNode } from "../bare-nodes.ts";
 import { claimMountFields } from "../workloads.ts";
 import {
@@ -46,8 +47,7 @@ function pair(name: string, more: object = {}, accessMode = "ReadWriteOnce"): re
 }
 
 function waitingClass(name: string, more: object = {}): ManifestSpec {
-  const fields = { provisioner: DRIVER, volumeBindingMode: "WaitForFirstConsumer", ...more };
-  return { apiVersion: "storage.k8s.io/v1", kind: "StorageClass", metadata: { name }, ...fields };
+  return storageClass(name, { provisioner: DRIVER, volumeBindingMode: "WaitForFirstConsumer", ...more });
 }
 
 function attachable(name: string): readonly ManifestSpec[] {
@@ -122,11 +122,7 @@ export const STORAGE_OBSTACLES: ObstacleTable = {
   },
   /** The selector of the claim matches no volume. */
   "no-volume": {
-    draw: (name) =>
-      fc.constant({
-        wish: mounting(name),
-        objects: [zonalVolume(name, "zone-1"), selectingClaim(name)],
-      }),
+    draw: (name) => fc.constant({ wish: mounting(name), objects: [zonalVolume(name, "zone-1"), selectingClaim(name)] }),
     remedies: [(name) => relabel("persistentvolumes", name, ownKey(name), "a")],
   },
   /**

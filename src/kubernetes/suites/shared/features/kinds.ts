@@ -81,11 +81,9 @@ const replicationAction: Arbitrary<Action> = fc.oneof(
   replicas.map((count) => (atMs: number) => [kubectl.scale(atMs, SESSION, CONTROLLER, count)]),
   replicas.map((count) => applying(replicationController(count))),
   propagation.map((policy) => deleting(CONTROLLER, { propagation: policy })),
-  fc.constantFrom(
-    deleting(REPLICA),
-    labelling(REPLICA, { app: "released" }),
-    (atMs: number) => [kubectl.apply(atMs, SESSION, [barePod({ name: "stray", namespace: NAMESPACE, labels: LABELS })])],
-  ),
+  fc.constantFrom(deleting(REPLICA), labelling(REPLICA, { app: "released" }), (atMs: number) => [
+    kubectl.apply(atMs, SESSION, [barePod({ name: "stray", namespace: NAMESPACE, labels: LABELS })]),
+  ]),
 );
 
 /** Objects of kinds that a quota counts only if discovery is enabled. */

@@ -12,7 +12,6 @@ import { controllerSettings, type FeatureContext, type FeatureTable, setting } f
 import { jobRef, pauseMs, specChanges, suspensions, whileJobsRun } from "./changes.ts";
 import { anyRule, withTimeouts } from "./disturbances.ts";
 import { JOB_FAULT_FEATURES } from "./job-faults.ts";
-import { propagation } from "../../operations.ts";
 
 const JOBS = ["Job", "CronJob"] as const;
 
