@@ -5,16 +5,19 @@ import { mergePatch } from "../../../../models/machinery/patch.ts";
 import { weighted } from "../../../engine/generators/arbitrary.ts";
 import { type Arbitrary, fc } from "../../../engine/harness/suite/fast-check.ts";
 import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
+import { mixture } from "../shared/draws.ts";
+import type { ObjectRef } from "../shared/episode.ts";
 import { PATCHES } from "../shared/features/admission/writers.ts";
-import { type Command, manifest } from "../shared/features/api/rounds.ts";
-import { anyOf, configMapWrites, lookup, reads, selection, type Target } from "../shared/features/api/verbs.ts";
+import { configMapWrites, lookup, reads, selection } from "../shared/features/api/verbs.ts";
+import type { Command } from "../shared/features/feature.ts";
 import { overlay } from "../shared/overlay.ts";
+import { manifest } from "../shared/workloads.ts";
 import { type Kind, merged, metadata, optional } from "./apiserver-objects.ts";
 import { oneOf, withProbability } from "./component.ts";
 
 /** The object that a request is about. It may be missing, or have been replaced. */
 export interface Subject {
-  readonly target: Target;
+  readonly target: ObjectRef;
   /** The object as its client last saw it. */
   readonly seen: ManifestSpec;
   /** The UID with which the object starts the run. */
@@ -62,18 +65,17 @@ const deleteOptions = fc
 
 /** Generates a field with the options of a deletion, or no field. */
 function deleteOptionsAs(name: string): Arbitrary<(subject: Subject) => object> {
-  return anyOf(
+  return mixture(
     [1, fc.constant(() => ({}))],
     [3, deleteOptions.map((options) => (subject: Subject) => ({ [name]: options(subject) }))],
   );
 }
 
-const deletion = fc.tuple(deleteOptionsAs("options"), optional(0.3, "dryRun", true, false, false)).map(
-  ([options, dryRun]): Requests =>
-    (subject) => [raw("delete", subject.target, options(subject), dryRun)],
-);
+const deletion: Arbitrary<Requests> = fc
+  .tuple(deleteOptionsAs("options"), optional(0.3, "dryRun", true, false, false))
+  .map(([options, dryRun]) => (subject) => [raw("delete", subject.target, options(subject), dryRun)]);
 
-function collectionOf({ resource, namespace }: Target): object {
+function collectionOf({ resource, namespace }: ObjectRef): object {
   return { resource, namespace };
 }
 
@@ -85,7 +87,7 @@ function collectionDeletion(resource: string): Arbitrary<Requests> {
     ]);
 }
 
-function bare({ apiVersion, kind }: Pick<Kind, "apiVersion" | "kind">, { namespace, name }: Target): ManifestSpec {
+function bare({ apiVersion, kind }: Pick<Kind, "apiVersion" | "kind">, { namespace, name }: ObjectRef): ManifestSpec {
   return manifest(apiVersion, kind, namespace, name);
 }
 
@@ -174,27 +176,21 @@ const MOVES = [{ metadata: { name: "b" } }, { metadata: { namespace: "default" }
 
 const FINALIZER_CHANGES = [null, null, [], ["orphan"]].map((finalizers) => ({ metadata: { finalizers } }));
 
-const eviction = fc
+const eviction: Arbitrary<Requests> = fc
   .tuple(deleteOptionsAs("deleteOptions"), optional(0.08, "deleteOptions", { dryRun: ["All"] }), writeOptions)
-  .map(
-    ([given, dryRun, options]): Requests =>
-      (subject) => {
-        const empty = bare({ apiVersion: "policy/v1", kind: "Eviction" }, subject.target);
-        const object = [given(subject), dryRun].reduce(overlay, empty);
-        return [raw("create", subject.target, { subresource: "eviction", object }, options)];
-      },
-  );
+  .map(([given, dryRun, options]) => (subject) => {
+    const empty = bare({ apiVersion: "policy/v1", kind: "Eviction" }, subject.target);
+    const object = [given(subject), dryRun].reduce(overlay, empty);
+    return [raw("create", subject.target, { subresource: "eviction", object }, options)];
+  });
 
-const binding = fc
+const binding: Arbitrary<Requests> = fc
   .tuple(preconditions, fc.constantFrom("node-1", "node-2"), optional(0.3, "annotations", { note: "c" }), writeOptions)
-  .map(
-    ([required, name, annotations, options]): Requests =>
-      (subject) => {
-        const content = { metadata: { ...required(subject), ...annotations }, target: { kind: "Node", name } };
-        const object = overlay(bare({ apiVersion: "v1", kind: "Binding" }, subject.target), content);
-        return [raw("create", subject.target, { subresource: "binding", object }, options)];
-      },
-  );
+  .map(([required, name, annotations, options]) => (subject) => {
+    const content = { metadata: { ...required(subject), ...annotations }, target: { kind: "Node", name } };
+    const object = overlay(bare({ apiVersion: "v1", kind: "Binding" }, subject.target), content);
+    return [raw("create", subject.target, { subresource: "binding", object }, options)];
+  });
 
 function subresourceRead(subresource: string): Arbitrary<Requests> {
   return optional(0.5, "resourceVersion", "0").map((version) => ({ target }) => [
@@ -205,7 +201,7 @@ function subresourceRead(subresource: string): Arbitrary<Requests> {
 /** Returns a generator for each sort of request about an object of a resource, with its weight. */
 export function requestsAbout(resource: string, kind: Kind): readonly Sort[] {
   const own = oneOf(...kind.changes);
-  const changes = anyOf([3, own], [2, oneOf(...PATCHES, ...MOVES)], [2, oneOf(...FINALIZER_CHANGES)]);
+  const changes = mixture([3, own], [2, oneOf(...PATCHES, ...MOVES)], [2, oneOf(...FINALIZER_CHANGES)]);
   const ofSubresources = Object.entries(kind.subresources ?? {}).map(([name, patches]) => {
     // A status update must ignore a change of the spec.
     const stray = withProbability(name === "status" ? 0.3 : 0, own);

@@ -5,11 +5,14 @@ import { merged, weighted } from "../../../engine/generators/arbitrary.ts";
 import { fc } from "../../../engine/harness/suite/fast-check.ts";
 import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
 import { stubUid } from "../../cluster/system/stub-api.ts";
+import { listOf, mixture } from "../shared/draws.ts";
 import { objectRef } from "../shared/episode.ts";
 import { limit } from "../shared/features/batch/budgets.ts";
+import { deleting, patching, reporting } from "../shared/features/lifecycle/actions.ts";
 import { overlay } from "../shared/overlay.ts";
-import { anyOf, type Change, changing, deleting, patching, reporting } from "./changes.ts";
-import { ago, type Component, controlledBy, listOf, ofKind, oneOf, withProbability } from "./component.ts";
+import { manifest } from "../shared/workloads.ts";
+import { anyOf, type Change, changing } from "./changes.ts";
+import { ago, type Component, controlledBy, ofKind, oneOf, withProbability } from "./component.ts";
 import { jobCondition, jobOf } from "./jobs.ts";
 import { BEING_DELETED, LABELS, ownerMetadata, podChange, replicaSet, somePods, TEMPLATE } from "./pods.ts";
 import { withRefusals } from "./refusals.ts";
@@ -73,15 +76,15 @@ const SCHEDULES = [
 ];
 
 /** Generates a schedule. An interval has no starting deadline, because of the finding cron-interval-with-a-deadline. */
-const timing = fc.oneof(
-  {
-    weight: 5,
-    arbitrary: merged(
+const timing = mixture(
+  [
+    5,
+    merged(
       fc.record({ schedule: fc.constantFrom(...SCHEDULES) }),
       withProbability(0.4, fc.record({ startingDeadlineSeconds: fc.constantFrom(10, 59, 61, 150, 4000) })),
     ),
-  },
-  { weight: 1, arbitrary: fc.record({ schedule: fc.constantFrom("@every 70s", "@every 2m", "@every 1h") }) },
+  ],
+  [1, fc.record({ schedule: fc.constantFrom("@every 70s", "@every 2m", "@every 1h") })],
 );
 
 const cronSpec = merged(
@@ -148,15 +151,9 @@ const cronObjects = fc
     });
     const active = runs.flatMap(({ stage, isListed }, run) => {
       const name = nameOf(run);
-      const reference = {
-        apiVersion: "batch/v1",
-        kind: "Job",
-        namespace: "default",
-        name,
-        uid: stubUid("Job", name),
-      };
+      const uid = stubUid("Job", name);
       const isActive = isListed ?? (stage !== "complete" && stage !== "failed");
-      return isActive && run >= lag ? [reference] : [];
+      return isActive && run >= lag ? [{ apiVersion: "batch/v1", kind: "Job", namespace: "default", name, uid }] : [];
     });
     const jobTemplate = { metadata: { labels: LABELS, annotations: { note: "a" } }, spec: jobOf("", {})["spec"] };
     const cronJob = {
@@ -203,12 +200,9 @@ const disruptionTarget = fc
 /** Returns a Deployment with two ReplicaSets, a ReplicaSet without an owner, and a StatefulSet, with these sizes. */
 function workloadsOf([deployment, set, stateful]: readonly number[]): readonly ManifestSpec[] {
   const metadata = controlledBy("Deployment", "web");
-  const workload = (kind: string, replicas = 0) => ({
-    apiVersion: "apps/v1",
-    kind,
-    metadata: { name: "web" },
-    spec: { replicas, selector: { matchLabels: LABELS }, template: TEMPLATE },
-  });
+  const pods = { selector: { matchLabels: LABELS }, template: TEMPLATE };
+  const workload = (kind: string, replicas = 0) =>
+    manifest("apps/v1", kind, "", "web", { spec: { replicas, ...pods } });
   return [
     workload("Deployment", deployment),
     replicaSet("web-1", 2, { metadata }),
@@ -231,7 +225,7 @@ const budgetObjects = fc
     limit,
     selector: weighted<object | null>([12, { matchLabels: LABELS }], [2, {}], [1, null]),
     pods: somePods("web", 6, merged(fc.record({ metadata: budgetedOwner }), withProbability(0.15, disruptionTarget))),
-    sizes: listOf(fc.nat(5), 3, 3),
+    sizes: listOf(fc.nat(5), 3),
     /** The position of a workload that is gone. */
     gone: weighted([16, -1], [1, 0], [1, 1], [1, 4]),
     /** The pods whose eviction was granted, each with the seconds since then. An entry expires after 120 s. */

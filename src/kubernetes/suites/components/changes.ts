@@ -2,9 +2,9 @@
 import { type Arbitrary, fc } from "../../../engine/harness/suite/fast-check.ts";
 import type { ClusterOperation } from "../../cluster/scenario/operations.ts";
 import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
-import { kubectl } from "../shared/episode.ts";
-import type { Action, ObjectRef } from "../shared/features/lifecycle/actions.ts";
-import { type Inputs, listOf } from "./component.ts";
+import { listOf, oneIn } from "../shared/draws.ts";
+import type { Action } from "../shared/features/lifecycle/actions.ts";
+import type { Inputs } from "./component.ts";
 
 /** The time of the latest change that the least length of a run allows for. */
 export const LAST_CHANGE_MS = 1400;
@@ -19,22 +19,6 @@ export function inOrder(actions: readonly (readonly [atMs: number, Action])[]): 
 /** Generates the operations of up to `countMax` actions. */
 export function changes(action: Arbitrary<Action>, countMax: number): Arbitrary<readonly ClusterOperation[]> {
   return listOf(fc.tuple(changeTime, action), 0, countMax).map(inOrder);
-}
-
-export function patching(object: ObjectRef, patch: object): Action {
-  return (atMs) => [kubectl.patch(atMs, 0, object, patch as ManifestSpec)];
-}
-
-export function reporting(object: ObjectRef, status: object): Action {
-  return (atMs) => [{ ...kubectl.patch(atMs, 0, object, { status }), subresource: "status" } as ClusterOperation];
-}
-
-export function deleting(object: ObjectRef, options: object = {}): Action {
-  return (atMs) => [{ ...kubectl.delete(atMs, 0, object), ...options }];
-}
-
-export function applying(manifest: ManifestSpec): Action {
-  return (atMs) => [kubectl.apply(atMs, 0, [manifest])];
 }
 
 /** A change that depends on the objects with which a run starts. It is null if none of them can change in that way. */
@@ -54,8 +38,7 @@ export function changing(
   kinds: readonly Arbitrary<Change>[],
   settings?: Arbitrary<object>,
 ): Arbitrary<Inputs> {
-  const none = { weight: 2, arbitrary: fc.constant([]) };
-  const later = kinds.map((kind) => fc.oneof(none, { weight: 1, arbitrary: fc.tuple(fc.tuple(changeTime, kind)) }));
+  const later = kinds.map((kind) => oneIn(3, fc.tuple(fc.tuple(changeTime, kind)), []));
   return fc.tuple(objects, fc.tuple(...later), settings ?? fc.constant(null)).map(([objects, drawn, settings]) => {
     const actions = drawn.flat().flatMap(([atMs, change]) => {
       const action = change(objects);

@@ -4,12 +4,14 @@ import { isPodActive } from "../../../../models/machinery/pods.ts";
 import { merged } from "../../../engine/generators/arbitrary.ts";
 import { fc } from "../../../engine/harness/suite/fast-check.ts";
 import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
-import { objectRef } from "../shared/episode.ts";
-import { namespaced, quotaScope, someAmounts } from "../shared/features/admission/policies.ts";
-import { barePod } from "../shared/features/lifecycle/actions.ts";
+import { listOf, mixture } from "../shared/draws.ts";
+import { objectRef, podRef } from "../shared/episode.ts";
+import { quotaScope, someAmounts } from "../shared/features/admission/policies.ts";
+import { applying, barePod, deleting, patching } from "../shared/features/lifecycle/actions.ts";
 import { overlay } from "../shared/overlay.ts";
-import { anyOf, applying, type Change, changing, deleting, patching } from "./changes.ts";
-import { ago, type Component, controlledBy, listOf, ofKind, oneOf, withProbability } from "./component.ts";
+import { manifest } from "../shared/workloads.ts";
+import { anyOf, type Change, changing } from "./changes.ts";
+import { ago, type Component, controlledBy, ofKind, oneOf, withProbability } from "./component.ts";
 import { withConnectionFaults } from "./connection-faults.ts";
 import { withUntimedConditions } from "./malformed.ts";
 import { LABELS, membership, ownerMetadata, podChange, replicaSet, somePods, workloadChange } from "./pods.ts";
@@ -53,6 +55,20 @@ const replicaSetObjects = fc
     return [overlay(replicaSet("web", size, part), further), ...pods, ...sibling];
   });
 
+const replicaSetChanges = [
+  podChange,
+  fc.oneof(workloadChange("replicasets"), anyOf(applying(ORPHAN))),
+  anyOf(patching(podRef("web-1"), FURTHER_LABEL)),
+];
+
+const replicaSetInputs = changing(
+  withUntimedConditions(replicaSetObjects),
+  replicaSetChanges,
+  fc.constantFrom({}, {}, { burstReplicas: 2 }),
+);
+
+const withOwners = withReplacement(withOwnerChange(replicaSetInputs, "Pod", "pods"), "replicasets");
+
 /**
  * A ReplicaSet with too many, too few or just enough pods, among which are orphans and pods of others. Another set of
  * its Deployment may have pods on the same nodes.
@@ -60,28 +76,7 @@ const replicaSetObjects = fc
 export const REPLICASET: Component = withConnectionFaults(["pods", "pods", "replicasets"], {
   subject: ofKind("ReplicaSet"),
   durationMs: 2100,
-  inputs: withRefusals(
-    withFailedAdoption(
-      withReplacement(
-        withOwnerChange(
-          changing(
-            withUntimedConditions(replicaSetObjects),
-            [
-              podChange,
-              fc.oneof(workloadChange("replicasets"), anyOf(applying(ORPHAN))),
-              anyOf(patching(objectRef("pods", "default", "web-1"), FURTHER_LABEL)),
-            ],
-            fc.constantFrom({}, {}, { burstReplicas: 2 }),
-          ),
-          "Pod",
-          "pods",
-        ),
-        "replicasets",
-      ),
-      "replicasets",
-    ),
-    "pods",
-  ),
+  inputs: withRefusals(withFailedAdoption(withOwners, "replicasets"), "pods"),
 });
 
 /** Generates the affinity of a pod to pods that may be in other namespaces. */
@@ -177,18 +172,17 @@ const counted = fc.oneof(
 );
 
 /** Generates the spec of a quota that counts only the pods or the claims in its scope. */
-const scoped = fc.oneof(
-  { weight: 5, arbitrary: quotaScope(["high"]).map((scope) => ({ hard: { pods: "5" }, ...scope })) },
-  {
-    weight: 1,
-    arbitrary: oneOf(
-      { operator: "Exists" },
-      ...["In", "NotIn"].map((operator) => ({ operator, values: ["gold"] })),
-    ).map((requirement) => ({
-      hard: { persistentvolumeclaims: "5" },
-      scopeSelector: { matchExpressions: [{ scopeName: "VolumeAttributesClass", ...requirement }] },
-    })),
-  },
+const scoped = mixture(
+  [5, quotaScope(["high"]).map((scope) => ({ hard: { pods: "5" }, ...scope }))],
+  [
+    1,
+    oneOf({ operator: "Exists" }, ...["In", "NotIn"].map((operator) => ({ operator, values: ["gold"] }))).map(
+      (requirement) => ({
+        hard: { persistentvolumeclaims: "5" },
+        scopeSelector: { matchExpressions: [{ scopeName: "VolumeAttributesClass", ...requirement }] },
+      }),
+    ),
+  ],
 );
 
 const ALL = objectRef("resourcequotas", "default", "all");
@@ -201,7 +195,7 @@ const quotaChange = anyOf(
 
 /** Generates the pods of a namespace. In half of all lists, the running pods report their resources. */
 const chargedPods = fc
-  .tuple(somePods("web", 4, merged(charged, placed)), fc.boolean(), listOf(withResources, 4, 4))
+  .tuple(somePods("web", 4, merged(charged, placed)), fc.boolean(), listOf(withResources, 4))
   .map(([pods, doReport, reports]) => (doReport ? pods.map((pod, i) => reports[i]!(pod)) : pods));
 
 const resizeEnd: Change = (objects) => {
@@ -212,10 +206,10 @@ const resizeEnd: Change = (objects) => {
 const quotaObjects = fc
   .tuple(hard, scoped, chargedPods, listOf(counted, 0, 3), earlierStatus)
   .map(([limits, scope, pods, others, statusFor]): readonly ManifestSpec[] => [
-    namespaced("ResourceQuota", "default", "all", { spec: { hard: limits }, ...statusFor(limits) }),
-    namespaced("ResourceQuota", "default", "scoped", { spec: scope, ...statusFor(scope.hard) }),
+    manifest("v1", "ResourceQuota", "default", "all", { spec: { hard: limits }, ...statusFor(limits) }),
+    manifest("v1", "ResourceQuota", "default", "scoped", { spec: scope, ...statusFor(scope.hard) }),
     ...pods,
-    ...others.map(([kind, spec], i) => namespaced(kind, "default", `other-${i + 1}`, { spec })),
+    ...others.map(([kind, spec], i) => manifest("v1", kind, "default", `other-${i + 1}`, { spec })),
   ]);
 
 /** Quotas with a missing or outdated status, in a namespace with pods, services and claims. */

@@ -5,14 +5,16 @@ import type { Deployment, Pod, ReplicaSet } from "../../../../models/machinery/k
 import { isPodTerminal } from "../../../../models/machinery/pods.ts";
 import * as keys from "../../../../models/machinery/well-known.ts";
 import { weighted } from "../../../engine/generators/arbitrary.ts";
-import { type Arbitrary, fc } from "../../../engine/harness/suite/fast-check.ts";
+import { fc } from "../../../engine/harness/suite/fast-check.ts";
 import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
 import { asKubeObject } from "../../cluster/system/requests.ts";
 import { asStored } from "../../cluster/system/stub-api.ts";
-import { objectRef } from "../shared/episode.ts";
+import { type Drawn, listOf, mixture } from "../shared/draws.ts";
+import { objectRef, podRef } from "../shared/episode.ts";
+import { deleting, patching, reporting } from "../shared/features/lifecycle/actions.ts";
 import { overlay } from "../shared/overlay.ts";
-import { anyOf, type Change, changing, deleting, patching, reporting } from "./changes.ts";
-import { ago, type Component, controlledBy, listOf, ofKind, oneOf, withProbability } from "./component.ts";
+import { anyOf, type Change, changing } from "./changes.ts";
+import { ago, type Component, controlledBy, ofKind, oneOf, withProbability } from "./component.ts";
 import { withConnectionFaults } from "./connection-faults.ts";
 import { withMalformedCounts } from "./malformed.ts";
 import {
@@ -91,12 +93,9 @@ const choices = fc.record({
    * The bounds of a rolling update, or null for the strategy Recreate, and how far the rollout is: anywhere, with all
    * replicas in use, with all sets scaled to zero, or with only the old ones scaled to zero.
    */
-  rollout: fc.oneof(
-    {
-      weight: 3,
-      arbitrary: fc.tuple(rollingUpdate, weighted([3, "any"], [4, "full"], [1, "drained"], [2, "replaced"])),
-    },
-    { weight: 1, arbitrary: fc.tuple(fc.constant(null), weighted([1, "any"], [4, "drained"], [1, "replaced"])) },
+  rollout: mixture(
+    [3, fc.tuple(rollingUpdate, weighted([3, "any"], [4, "full"], [1, "drained"], [2, "replaced"]))],
+    [1, fc.tuple(fc.constant(null), weighted([1, "any"], [4, "drained"], [1, "replaced"]))],
   ),
   /** By how much `maxSurge` has been lowered since the sets were last scaled. */
   lostSurge: weighted([2, 0], [1, 1]),
@@ -144,7 +143,7 @@ const choices = fc.record({
   ),
 });
 
-type Choices = typeof choices extends Arbitrary<infer C> ? C : never;
+type Choices = Drawn<typeof choices>;
 
 const templateOf = (revision: number) => ({ metadata: { annotations: { revision: String(revision) } } });
 
@@ -296,7 +295,7 @@ const becomingAvailable: Change = (objects) => {
 const losingPods: Change = (objects) => (atMs) =>
   (objects.filter(({ kind }) => kind === "Pod") as unknown as readonly Pod[])
     .toSorted((one, other) => Number(isPodTerminal(other)) - Number(isPodTerminal(one)))
-    .flatMap(({ metadata }) => deleting(objectRef("pods", "default", metadata.name), { gracePeriodSeconds: 0 })(atMs));
+    .flatMap(({ metadata }) => deleting(podRef(metadata.name), { gracePeriodSeconds: 0 })(atMs));
 
 const deploymentChange = fc.oneof(
   fc.constantFrom(rollingOut(1), rollingOut(9), becomingAvailable),
@@ -307,25 +306,13 @@ const deploymentChange = fc.oneof(
   ),
 );
 
+const SETS = ["ReplicaSet", "replicasets"] as const;
+const inputs = withMissedDeletion(changing(deploymentObjects, [deploymentChange, fc.constant(losingPods)]), ...SETS);
+
 /** A Deployment at any stage of a rollout or a rollback, which may have been scaled since its last sync. */
 export const DEPLOYMENT: Component = withConnectionFaults(["replicasets", "replicasets", "deployments", "pods"], {
   weight: 3,
   subject: ofKind("Deployment"),
   durationMs: 2100,
-  inputs: withRefusals(
-    withConflict(
-      withOwnerChange(
-        withMissedDeletion(
-          changing(deploymentObjects, [deploymentChange, fc.constant(losingPods)]),
-          "ReplicaSet",
-          "replicasets",
-        ),
-        "ReplicaSet",
-        "replicasets",
-      ),
-      "ReplicaSet",
-      "replicasets",
-    ),
-    "replicasets.apps",
-  ),
+  inputs: withRefusals(withConflict(withOwnerChange(inputs, ...SETS), ...SETS), "replicasets.apps"),
 });

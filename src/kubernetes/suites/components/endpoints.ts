@@ -5,12 +5,14 @@ import { weighted } from "../../../engine/generators/arbitrary.ts";
 import { type Arbitrary, fc } from "../../../engine/harness/suite/fast-check.ts";
 import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
 import { stubUid } from "../../cluster/system/stub-api.ts";
-import { objectRef } from "../shared/episode.ts";
-import type { Action } from "../shared/features/lifecycle/actions.ts";
+import { listOf } from "../shared/draws.ts";
+import { objectRef, podRef } from "../shared/episode.ts";
+import { type Action, applying, deleting, patching, reporting } from "../shared/features/lifecycle/actions.ts";
 import { metadataChange, subset, subsets } from "../shared/features/services-endpoints.ts";
 import { overlay } from "../shared/overlay.ts";
-import { applying, changes, deleting, patching, reporting } from "./changes.ts";
-import { ago, type Component, controlledBy, listOf, ofKind, oneOf, withProbability } from "./component.ts";
+import { manifest } from "../shared/workloads.ts";
+import { changes } from "./changes.ts";
+import { ago, type Component, controlledBy, ofKind, oneOf, withProbability } from "./component.ts";
 import { BEING_DELETED, LABELS, somePods } from "./pods.ts";
 
 export const SERVICE = objectRef("services", "default", "web");
@@ -39,25 +41,15 @@ const nodes = fc
   .tuple(zone, zone, weighted([5, 2], [1, 1]))
   .map(([first, second, count]) => [zonedNode(1, first), zonedNode(2, second)].slice(0, count));
 
+const toNamedPort = (port: object) => ({ ...port, targetPort: "http" });
+
 const servicePorts = weighted<readonly object[]>(
   [3, [WEB]],
   [1, [{ port: 80, targetPort: 8080 }]],
-  [3, [{ ...WEB, targetPort: "http" }]],
+  [3, [toNamedPort(WEB)]],
   [1, [{ ...WEB, appProtocol: "http" }, DNS]],
-  [
-    2,
-    [
-      { ...DNS, targetPort: "http" },
-      { ...WEB, targetPort: "http" },
-    ],
-  ],
-  [
-    1,
-    [
-      { ...WEB, targetPort: "http" },
-      { ...WEB, name: "again", port: 81, targetPort: 8080 },
-    ],
-  ],
+  [2, [toNamedPort(DNS), toNamedPort(WEB)]],
+  [1, [toNamedPort(WEB), { ...WEB, name: "again", port: 81, targetPort: 8080 }]],
 );
 
 const distribution = fc.constantFrom("PreferClose", "PreferSameZone", "PreferSameNode", "PreferSameNode");
@@ -76,12 +68,10 @@ const service: Arbitrary<ManifestSpec> = fc
     hints: withProbability(0.4, fc.record({ trafficDistribution: distribution }, { noNullPrototype: true })),
     metadata: weighted<object>([10, {}], [5, { labels: { tier: "a" } }], [1, BEING_DELETED]),
   })
-  .map(({ ports, type, publishes, hints, metadata }) => ({
-    apiVersion: "v1",
-    kind: "Service",
-    metadata: { name: "web", ...metadata },
-    spec: overlay({ selector: LABELS, ports, ...publishes, ...hints }, type),
-  }));
+  .map(({ ports, type, publishes, hints, metadata }) => {
+    const spec = overlay({ selector: LABELS, ports, ...publishes, ...hints }, type);
+    return manifest("v1", "Service", "", "web", { metadata, spec });
+  });
 
 const listening = (name: string, containerPort: number, protocol = "TCP") => [
   { name, ports: [{ name: "http", containerPort, protocol }] },
@@ -113,7 +103,7 @@ const backend = fc
   }));
 
 /** Generates the last part of a pod's address, or 0 for none. A new pod may have the address of an old one. */
-const hosts = listOf(fc.tuple(fc.nat(9), weighted([5, false], [1, true])), 6, 6);
+const hosts = listOf(fc.tuple(fc.nat(9), weighted([5, false], [1, true])), 6);
 
 const pods = fc.tuple(somePods("web", 6, backend), hosts).map(([drawn, numbers]) =>
   drawn.map((pod, i) => {
@@ -161,7 +151,7 @@ function sliceOf(index: number, metadata: object, content: object): ManifestSpec
 
 const earlierPorts = weighted<readonly object[]>([3, [WEB]], [3, [{ ...WEB, port: 8080 }]], [1, [DNS, WEB]], [1, []]);
 
-const anyPod = fc.constantFrom(...[1, 1, 2, 3].map((number) => objectRef("pods", "default", `web-${number}`)));
+const anyPod = fc.constantFrom(...[1, 1, 2, 3].map((number) => podRef(`web-${number}`)));
 
 const podChange: Arbitrary<Action> = fc
   .tuple(
@@ -188,12 +178,7 @@ const serviceChange: Arbitrary<Action> = fc
   )
   .map((patch) => patching(SERVICE, patch));
 
-const headless = (spec: object): ManifestSpec => ({
-  apiVersion: "v1",
-  kind: "Service",
-  metadata: { name: "web" },
-  spec: { clusterIP: "None", ...spec },
-});
+const headless = (spec: object) => manifest("v1", "Service", "", "web", { spec: { clusterIP: "None", ...spec } });
 
 /** Replaces the Service by another one of its name. */
 const replacement: Action = (atMs) => [

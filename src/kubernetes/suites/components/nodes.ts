@@ -3,25 +3,29 @@ import * as keys from "../../../../models/machinery/well-known.ts";
 import { weighted } from "../../../engine/generators/arbitrary.ts";
 import { type Arbitrary, fc } from "../../../engine/harness/suite/fast-check.ts";
 import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
-import { objectRef } from "../shared/episode.ts";
-import { type Action, barePod, HOLD } from "../shared/features/lifecycle/actions.ts";
+import { listOf, mixture } from "../shared/draws.ts";
+import { nodeRef, objectRef, podRef } from "../shared/episode.ts";
+import {
+  type Action,
+  applying,
+  barePod,
+  deleting,
+  HOLD,
+  patching,
+  reporting,
+} from "../shared/features/lifecycle/actions.ts";
 import { KEYS, otherEffect, tolerationOf } from "../shared/features/lifecycle/taints.ts";
-import { applying, changes, deleting, patching, reporting } from "./changes.ts";
-import { ago, type Component, listOf, ofKind, oneOf, withProbability } from "./component.ts";
+import { manifest } from "../shared/workloads.ts";
+import { changes } from "./changes.ts";
+import { ago, type Component, ofKind, oneOf, withProbability } from "./component.ts";
 import { somePods } from "./pods.ts";
 
-const FIRST_POD = objectRef("pods", "default", "web-1");
+const FIRST_POD = podRef("web-1");
 
-export const anyNode = fc.constantFrom(...[1, 1, 2].map((number) => objectRef("nodes", "", `node-${number}`)));
+export const anyNode = fc.constantFrom(...[1, 1, 2].map((number) => nodeRef(`node-${number}`)));
 
 export function nodeOf(index: number, { labels, spec = {}, status = {} }: Record<string, object>): ManifestSpec {
-  return {
-    apiVersion: "v1",
-    kind: "Node",
-    metadata: { name: `node-${index + 1}`, ...(labels && { labels }) },
-    spec,
-    status,
-  };
+  return manifest("v1", "Node", "", `node-${index + 1}`, { metadata: labels && { labels }, spec, status });
 }
 
 function conditionOf(type: string, status: string, heartbeat = ago(10)) {
@@ -89,10 +93,10 @@ const successor: Action = (atMs) => [
   ...applying(barePod({ name: FIRST_POD.name }, { nodeName: "node-1" }))(atMs),
 ];
 
-const taintChange = fc.oneof(
-  { weight: 6, arbitrary: fc.tuple(anyNode, taints).map(([node, taints]) => patching(node, { spec: { taints } })) },
-  { weight: 1, arbitrary: anyNode.map((node) => deleting(node)) },
-  { weight: 1, arbitrary: fc.constant(successor) },
+const taintChange = mixture(
+  [6, fc.tuple(anyNode, taints).map(([node, taints]) => patching(node, { spec: { taints } }))],
+  [1, anyNode.map((node) => deleting(node))],
+  [1, fc.constant(successor)],
 );
 
 /** Pods with tolerations of any length, on nodes whose taints change. */
@@ -101,7 +105,7 @@ export const TAINT_EVICTION: Component = {
   durationMs: 8100,
   inputs: fc
     .tuple(
-      listOf(taints, 2, 2),
+      listOf(taints, 2),
       // A new taint under a long toleration would often meet the known finding `shorter-toleration-is-ignored`.
       fc.oneof(fc.tuple(tolerating(60), fc.constant([])), fc.tuple(tolerating(3), changes(taintChange, 3))),
     )
@@ -115,14 +119,11 @@ const PRESSURES = ["MemoryPressure", "DiskPressure", "PIDPressure", "NetworkUnav
 
 /** Generates the conditions of a node: whether it is ready, and perhaps one kind of pressure. */
 function conditions(heartbeat: string): Arbitrary<readonly object[]> {
-  return fc
-    .tuple(weighted([4, "True"], [2, "False"], [2, "Unknown"]), fc.nat(11))
-    .map(([ready, at]) => [
-      conditionOf("Ready", ready, heartbeat),
-      ...(at < 2 * PRESSURES.length
-        ? [conditionOf(PRESSURES[at >> 1]!, at % 2 === 0 ? "True" : "False", heartbeat)]
-        : []),
-    ]);
+  return fc.tuple(weighted([4, "True"], [2, "False"], [2, "Unknown"]), fc.nat(11)).map(([ready, at]) => {
+    const pressure = PRESSURES[at >> 1];
+    const others = pressure ? [conditionOf(pressure, at % 2 === 0 ? "True" : "False", heartbeat)] : [];
+    return [conditionOf("Ready", ready, heartbeat), ...others];
+  });
 }
 
 const both = (key: string) => ["NoSchedule", "NoExecute"].map((effect) => ({ key, effect }));
@@ -157,28 +158,15 @@ const renewedAt = (atMs: number) => ({ spec: { renewTime: ago(-atMs / 1000).repl
 
 /** The lease of the first node, and its renewals. The other nodes have none, and fall silent after the grace period. */
 const HEARTBEATS = {
-  objects: [
-    {
-      apiVersion: "coordination.k8s.io/v1",
-      kind: "Lease",
-      metadata: { name: LEASE.name, namespace: LEASE.namespace },
-      ...renewedAt(0),
-    },
-  ],
+  objects: [manifest("coordination.k8s.io/v1", "Lease", LEASE.namespace, LEASE.name, renewedAt(0))],
   workload: [2000, 4000, 6000, 8000].flatMap((atMs) => patching(LEASE, renewedAt(atMs))(atMs)),
 };
 
-const healthChange = fc.oneof(
-  {
-    weight: 5,
-    arbitrary: fc.tuple(anyNode, conditions(ago(0))).map(([node, conditions]) => reporting(node, { conditions })),
-  },
-  { weight: 1, arbitrary: anyNode.map((node) => deleting(node)) },
-  { weight: 1, arbitrary: anyNode.map((node) => patching(node, { spec: { unschedulable: true } })) },
-  {
-    weight: 2,
-    arbitrary: fc.constant(reporting(FIRST_POD, { conditions: [{ type: "Ready", status: "True" }] })),
-  },
+const healthChange = mixture(
+  [5, fc.tuple(anyNode, conditions(ago(0))).map(([node, conditions]) => reporting(node, { conditions }))],
+  [1, anyNode.map((node) => deleting(node))],
+  [1, anyNode.map((node) => patching(node, { spec: { unschedulable: true } }))],
+  [2, fc.constant(reporting(FIRST_POD, { conditions: [{ type: "Ready", status: "True" }] }))],
 );
 
 /** Nodes whose taints may not match their conditions. With a short grace period, some fall silent during the run. */

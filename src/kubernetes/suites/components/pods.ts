@@ -5,11 +5,13 @@ import { DELETION_COST_ANNOTATION } from "../../../../models/machinery/well-know
 import { mostly, weighted } from "../../../engine/generators/arbitrary.ts";
 import { type Arbitrary, fc } from "../../../engine/harness/suite/fast-check.ts";
 import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
-import { objectRef } from "../shared/episode.ts";
-import { type Action, HOLD, type ObjectRef } from "../shared/features/lifecycle/actions.ts";
+import { type Drawn, listOf } from "../shared/draws.ts";
+import { type ObjectRef, objectRef } from "../shared/episode.ts";
+import { SIDECAR } from "../shared/features/apps/autoscalers.ts";
+import { type Action, deleting, HOLD, patching, reporting } from "../shared/features/lifecycle/actions.ts";
 import { overlay } from "../shared/overlay.ts";
-import { anyOf, type Change, deleting, patching, reporting } from "./changes.ts";
-import { ago, controlledBy, listOf, oneOf, withProbability } from "./component.ts";
+import { anyOf, type Change } from "./changes.ts";
+import { ago, controlledBy, oneOf, withProbability } from "./component.ts";
 
 export const LABELS = { app: "web" };
 
@@ -17,14 +19,7 @@ export const LABELS = { app: "web" };
 export const TEMPLATE = {
   metadata: { labels: LABELS },
   spec: {
-    initContainers: [
-      {
-        name: "proxy",
-        image: "app:v1",
-        restartPolicy: "Always",
-        resources: { requests: { cpu: "50m", memory: "32Mi" } },
-      },
-    ],
+    initContainers: [SIDECAR],
     containers: [{ name: "main", image: "app:v1", resources: { requests: { cpu: "100m", memory: "64Mi" } } }],
   },
 };
@@ -76,7 +71,7 @@ const stage = fc.record({
   ),
 });
 
-type Stage = typeof stage extends Arbitrary<infer S> ? S : never;
+type Stage = Drawn<typeof stage>;
 
 /** The choices that make a pod available. */
 const AVAILABLE: Partial<Stage> = { phase: "Running", node: "node-1", isReady: true, ages: [4000, 310], deletion: {} };
@@ -117,13 +112,8 @@ export function somePods(
   return fc.tuple(listOf(pod, countMin, countMax), fc.boolean()).map(([pods, isCalm]) =>
     pods.map(([stage, part, isAvailable], i) => {
       const parts = [lifeAt(isCalm && isAvailable ? { ...stage, ...AVAILABLE } : stage), part];
-      const named = {
-        apiVersion: "v1",
-        kind: "Pod",
-        ...TEMPLATE,
-        metadata: { name: `${prefix}-${i + 1}`, labels: LABELS },
-      };
-      return parts.reduce<ManifestSpec>(overlay, named);
+      const metadata = { name: `${prefix}-${i + 1}`, labels: LABELS };
+      return parts.reduce<ManifestSpec>(overlay, { apiVersion: "v1", kind: "Pod", ...TEMPLATE, metadata });
     }),
   );
 }

@@ -2,26 +2,26 @@
 import { weighted } from "../../../engine/generators/arbitrary.ts";
 import { type Arbitrary, fc } from "../../../engine/harness/suite/fast-check.ts";
 import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
+import { mixture } from "../shared/draws.ts";
 import { objectRef } from "../shared/episode.ts";
-import { namespaced } from "../shared/features/admission/policies.ts";
-import { deleting, inOrder } from "./changes.ts";
+import { deleting } from "../shared/features/lifecycle/actions.ts";
+import { manifest, namespaceManifest } from "../shared/workloads.ts";
+import { inOrder } from "./changes.ts";
 import { ago, type Inputs } from "./component.ts";
 
 const QUOTA = objectRef("resourcequotas", "default", "full");
 
 /** The namespace `default`, in which nothing can be created or bound. */
-export const TERMINATING_NAMESPACE = {
-  apiVersion: "v1",
-  kind: "Namespace",
-  metadata: { name: "default", deletionTimestamp: ago(5) },
+export const TERMINATING_NAMESPACE = namespaceManifest("default", {
+  metadata: { deletionTimestamp: ago(5) },
   status: { phase: "Terminating" },
-};
+});
 
 /** Returns a quota that admits only `room` more objects of a resource. */
 function quotaOf(resource: string, room: number): ManifestSpec {
   const hard = { [`count/${resource}`]: String(room) };
   const status = { hard, used: { [`count/${resource}`]: "0" } };
-  return namespaced("ResourceQuota", "default", QUOTA.name, { spec: { hard }, status });
+  return manifest("v1", "ResourceQuota", "default", QUOTA.name, { spec: { hard }, status });
 }
 
 /**
@@ -37,10 +37,10 @@ export function withRefusals(inputs: Arbitrary<Inputs>, ...resources: readonly s
       objects: [quotaOf(resource, room)],
       workload: inOrder(isLifted ? [[30, deleting(QUOTA)]] : []),
     }));
-  const refusal = fc.oneof(
-    { weight: 24, arbitrary: fc.constant({ objects: [], workload: [] }) },
-    { weight: 5, arbitrary: quota },
-    { weight: 1, arbitrary: fc.constant({ objects: [TERMINATING_NAMESPACE], workload: [] }) },
+  const refusal = mixture(
+    [24, fc.constant({ objects: [], workload: [] })],
+    [5, quota],
+    [1, fc.constant({ objects: [TERMINATING_NAMESPACE], workload: [] })],
   );
   return fc.tuple(inputs, refusal).map(([own, { objects, workload }]) => ({
     ...own,

@@ -2,7 +2,9 @@
 import * as keys from "../../../../models/machinery/well-known.ts";
 import { merged } from "../../../engine/generators/arbitrary.ts";
 import { fc } from "../../../engine/harness/suite/fast-check.ts";
-import { few, fewParts, listOf, oneOf, withProbability } from "./component.ts";
+import { listOf, mixture } from "../shared/draws.ts";
+import { manifest, storageClass } from "../shared/workloads.ts";
+import { few, fewParts, oneOf, withProbability } from "./component.ts";
 import type { Aspect } from "./scheduler.ts";
 
 const CSI_DRIVER = "csi.example.com";
@@ -32,10 +34,10 @@ const nodePlace = merged(
 ).map((labels) => ({ metadata: { labels } }));
 
 /** Generates the part of a volume that ties it to a place: a node affinity, a label, or nothing. */
-const place = fc.oneof(
-  { weight: 2, arbitrary: anyZone.map(affinityTo) },
-  { weight: 2, arbitrary: fc.record({ labels: fewParts(placeLabel) }) },
-  fc.constant({}),
+const place = mixture(
+  [2, anyZone.map(affinityTo)],
+  [2, fc.record({ labels: fewParts(placeLabel) })],
+  [1, fc.constant({})],
 );
 
 function affinityTo(zone: string): object {
@@ -43,20 +45,11 @@ function affinityTo(zone: string): object {
   return { nodeAffinity: { required: { nodeSelectorTerms } } };
 }
 
-function volumeOf(
-  name: string,
-  { labels, ...affinity }: { labels?: object },
-  spec: object,
-  phase: string,
-  driver = CSI_DRIVER,
-) {
-  return {
-    apiVersion: "v1",
-    kind: "PersistentVolume",
-    metadata: { name, ...(labels && { labels }) },
-    spec: { ...affinity, ...spec, csi: { driver, volumeHandle: name } },
-    status: { phase },
-  };
+type Place = { readonly labels?: object };
+
+function volumeOf(name: string, { labels, ...affinity }: Place, fields: object, phase: string, driver = CSI_DRIVER) {
+  const spec = { ...affinity, ...fields, csi: { driver, volumeHandle: name } };
+  return manifest("v1", "PersistentVolume", "", name, { metadata: labels && { labels }, spec, status: { phase } });
 }
 
 function claimOf(metadata: object, storage: string, spec: object, phase: string) {
@@ -77,7 +70,6 @@ export function mounting(prefix: string, share = 0.5) {
 
 const boundClaims = listOf(
   fc.tuple(place, fc.constantFrom("ReadWriteOnce", "ReadWriteOncePod"), fc.constantFrom(CSI_DRIVER, ...CSI_DRIVERS)),
-  2,
   2,
 ).map((all) =>
   all.flatMap(([where, mode, driver], i) => {
@@ -106,32 +98,27 @@ function storageObject(kind: string, name: string, fields: object) {
 }
 
 function delayedClass(provisioner: string, fields: object = {}) {
-  return storageObject("StorageClass", "delayed", {
-    provisioner,
-    ...fields,
-    volumeBindingMode: "WaitForFirstConsumer",
-  });
+  return storageClass("delayed", { provisioner, ...fields, volumeBindingMode: "WaitForFirstConsumer" });
+}
+
+function delayedClaim(index: number, storage: string, accessModes: readonly string[]) {
+  return claimOf({ name: `delayed-${index}` }, storage, { storageClassName: "delayed", accessModes }, "Pending");
 }
 
 const delayedClaims = fc
   .tuple(
     fc.constantFrom(keys.NO_PROVISIONER, keys.NO_PROVISIONER, CSI_DRIVER),
     withProbability(0.5, fc.record({ allowedTopologies: few(topology, (one) => one.matchLabelExpressions.length) })),
-    listOf(fc.tuple(size, modes), 2, 2),
+    listOf(fc.tuple(size, modes), 2),
     listOf(fc.tuple(place, size, modes), 0, 3),
   )
-  .map(([provisioner, confinement, claims, volumes]) => {
-    const common = { storageClassName: "delayed" };
-    return [
-      delayedClass(provisioner, confinement),
-      ...claims.map(([storage, accessModes], i) =>
-        claimOf({ name: `delayed-${i}` }, storage, { ...common, accessModes }, "Pending"),
-      ),
-      ...volumes.map(([where, storage, accessModes], i) =>
-        volumeOf(`free-${i}`, where, { ...common, accessModes, capacity: { storage } }, "Available"),
-      ),
-    ];
-  });
+  .map(([provisioner, confinement, claims, volumes]) => [
+    delayedClass(provisioner, confinement),
+    ...claims.map(([storage, accessModes], i) => delayedClaim(i, storage, accessModes)),
+    ...volumes.map(([where, storage, accessModes], i) =>
+      volumeOf(`free-${i}`, where, { storageClassName: "delayed", accessModes, capacity: { storage } }, "Available"),
+    ),
+  ]);
 
 const capacity = merged(
   fc.record({ storageClassName: fc.constantFrom("delayed", "delayed", "other"), capacity: size }),
@@ -149,18 +136,11 @@ const capacity = merged(
 /** Claims without volumes, whose provisioner is an in-tree plugin or a driver that publishes its free capacity. */
 export const PROVISIONED_CLAIMS: Aspect = {
   objects: fc
-    .tuple(fc.constantFrom(CSI_DRIVER, CSI_DRIVER, IN_TREE_PROVISIONER), listOf(size, 2, 2), few(capacity))
+    .tuple(fc.constantFrom(CSI_DRIVER, CSI_DRIVER, IN_TREE_PROVISIONER), listOf(size, 2), few(capacity))
     .map(([provisioner, sizes, capacities]) => [
       delayedClass(provisioner),
       storageObject("CSIDriver", CSI_DRIVER, { spec: { storageCapacity: true } }),
-      ...sizes.map((storage, i) =>
-        claimOf(
-          { name: `delayed-${i}` },
-          storage,
-          { storageClassName: "delayed", accessModes: ["ReadWriteOnce"] },
-          "Pending",
-        ),
-      ),
+      ...sizes.map((storage, i) => delayedClaim(i, storage, ["ReadWriteOnce"])),
       ...capacities.map((fields, i) => storageObject("CSIStorageCapacity", `pool-${i}`, fields)),
     ]),
 };

@@ -4,9 +4,10 @@
  */
 import { weighted } from "../../../engine/generators/arbitrary.ts";
 import { fc } from "../../../engine/harness/suite/fast-check.ts";
+import { listOf, mixture } from "../shared/draws.ts";
 import { overlay } from "../shared/overlay.ts";
 import { LAST_CHANGE_MS } from "./changes.ts";
-import { type Component, listOf, oneOf } from "./component.ts";
+import { type Component, oneOf } from "./component.ts";
 import { TERMINATING_NAMESPACE } from "./refusals.ts";
 import { withResources } from "./resizes.ts";
 import { ASPECTS, type Aspect, clusterWith } from "./scheduler.ts";
@@ -24,6 +25,9 @@ const usual = (...names: string[]) => names.map((name) => ASPECTS[name]!);
 const AMONG_PODS = ["podGone", "podLabels", "ownLabels", "zone", "emptyNode"] as const;
 const FOR_ROOM = ["podGone", "podRequests", "ownRequests", "allocatable", "emptyNode"] as const;
 const FOR_CLAIMS = ["newClaim", "newVolume", "volume", "zone", "emptyNode"] as const;
+
+const DELAYED_CLAIMS = [...usual("delayedClaims"), OBSTACLES.delayedClaims];
+const PROVISIONED = [PROVISIONED_CLAIMS, OBSTACLES.delayedClaims];
 
 /** Pods of equal priority and without nominations preempt nobody, and so wait for an event. */
 const NO_PREEMPTION: Aspect = { pod: oneOf({ spec: { priority: 0 } }), waitingPod: oneOf({ status: null }) };
@@ -45,27 +49,10 @@ const situation = weighted<Situation>(
   [2, [[OBSTACLES.unusableDomains, NO_PREEMPTION], "taints", "toleration", "nodeGone", "newPod", "podGone"]],
   [4, [[OBSTACLES.untoleratedZone, NO_PREEMPTION], "toleration", "ownLabels"]],
   [3, [[...usual("boundClaims"), OBSTACLES.boundClaims], ...FOR_CLAIMS, "podGone"]],
-  [
-    3,
-    [
-      [...usual("delayedClaims"), OBSTACLES.delayedClaims],
-      ...FOR_CLAIMS,
-      "newClass",
-      "claim",
-      "claimBound",
-      "claimBound",
-    ],
-  ],
+  [3, [DELAYED_CLAIMS, ...FOR_CLAIMS, "newClass", "claim", "claimBound", "claimBound"]],
   [2, [[...usual("boundClaims"), OBSTACLES.boundClaims, OBSTACLES.volumeLimits], "podGone", "volumeLimit"]],
-  [1, [[PROVISIONED_CLAIMS, OBSTACLES.delayedClaims], "capacity", "capacity", "newCapacity", "capacityIgnored"]],
-  [
-    1,
-    [
-      [PROVISIONED_CLAIMS, OBSTACLES.delayedClaims, OBSTACLES.volumeLimits, LEFTOVER_ATTACHMENT],
-      "detachment",
-      "volumeLimit",
-    ],
-  ],
+  [1, [PROVISIONED, "capacity", "capacity", "newCapacity", "capacityIgnored"]],
+  [1, [[...PROVISIONED, OBSTACLES.volumeLimits, LEFTOVER_ATTACHMENT], "detachment", "volumeLimit"]],
   [1, [usual("disks", "ports", "images"), "podGone", "emptyNode"]],
   [1, [usual("taints", "nodeAffinity"), "taints", "toleration", "zone", "size", "newNode", "condition"]],
   [1, [usual("resizes", "devices", "podResources"), ...FOR_ROOM, "resizeEnds", "waitingPodGone"]],
@@ -86,7 +73,7 @@ export const SCHEDULING_QUEUE: Component = {
     .tuple(situation, weighted([4, [NO_PREEMPTION]], [1, []], [1, [NO_GRACE]]), weighted([3, 1], [3, 2], [1, 3]))
     .chain(([[own, ...remedies], priorities, nodes]) => {
       const remedy = fc.oneof(...remedies.map((name) => EDITS[name]));
-      const change = fc.oneof({ weight: 5, arbitrary: remedy }, { weight: 1, arbitrary: anyEdit });
+      const change = mixture([5, remedy], [1, anyEdit]);
       return fc.tuple(
         clusterWith([...own, ...priorities], nodes, { crowdedOneIn: 8, waitingMax: 3 }),
         listOf(fc.tuple(changeTime, change, fc.nat(5)), 1, 3),

@@ -5,10 +5,13 @@ import { weighted } from "../../../engine/generators/arbitrary.ts";
 import { type Arbitrary, fc } from "../../../engine/harness/suite/fast-check.ts";
 import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
 import { stubUid } from "../../cluster/system/stub-api.ts";
-import { objectRef } from "../shared/episode.ts";
+import { listOf } from "../shared/draws.ts";
+import { objectRef, podRef } from "../shared/episode.ts";
+import { deleting, patching, reporting } from "../shared/features/lifecycle/actions.ts";
 import { overlay } from "../shared/overlay.ts";
-import { changes, deleting, patching, reporting } from "./changes.ts";
-import { ago, type Component, controlledBy, listOf, ofKind, oneOf, withProbability } from "./component.ts";
+import { storageClass } from "../shared/workloads.ts";
+import { changes } from "./changes.ts";
+import { ago, type Component, controlledBy, ofKind, oneOf, withProbability } from "./component.ts";
 import { anyNode, nodeChange, nodeOf, nodeState } from "./nodes.ts";
 import { somePods } from "./pods.ts";
 
@@ -19,7 +22,7 @@ const DELETED = { deletionTimestamp: ago(5), deletionGracePeriodSeconds: 0 };
 const claimName = (number: number) => `web-${number}-data`;
 const claimRef = (number: number) => objectRef("persistentvolumeclaims", "default", claimName(number));
 const volumeRef = (number: number) => objectRef("persistentvolumes", "", `volume-${number}`);
-const anyPod = fc.constantFrom(...[1, 2].map((number) => objectRef("pods", "default", `web-${number}`)));
+const anyPod = fc.constantFrom(...[1, 2].map((number) => podRef(`web-${number}`)));
 
 function claimOf(number: number, ...parts: readonly object[]): ManifestSpec {
   return parts.reduce<ManifestSpec>(overlay, {
@@ -123,20 +126,15 @@ const volumeParts = fc.tuple(
   withProbability(0.08, oneOf({ metadata: DELETED })),
 );
 
-const storageClass: Arbitrary<ManifestSpec> = fc
+const anyClass: Arbitrary<ManifestSpec> = fc
   .tuple(
     fc.constantFrom(DRIVER, keys.NO_PROVISIONER),
     weighted([3, "Immediate"], [1, "WaitForFirstConsumer"]),
     fc.constantFrom("Retain", "Delete"),
   )
-  .map(([provisioner, volumeBindingMode, reclaimPolicy]) => ({
-    apiVersion: "storage.k8s.io/v1",
-    kind: "StorageClass",
-    metadata: { name: "fast" },
-    provisioner,
-    volumeBindingMode,
-    reclaimPolicy,
-  }));
+  .map(([provisioner, volumeBindingMode, reclaimPolicy]) =>
+    storageClass("fast", { provisioner, volumeBindingMode, reclaimPolicy }),
+  );
 
 /** Claims and volumes in every stage of their binding, with a storage class and perhaps a pod. */
 export const VOLUME_BINDER: Component = {
@@ -146,23 +144,23 @@ export const VOLUME_BINDER: Component = {
     .record({
       claims: listOf(claimParts, 1, 2),
       volumes: listOf(volumeParts, 0, 3),
-      others: fc.tuple(storageClass, somePods("web", 1, usage)),
+      others: fc.tuple(anyClass, somePods("web", 1, usage)),
       workload: changes(
         fc.constantFrom(
           deleting(claimRef(1)),
           deleting(claimRef(1)),
           deleting(volumeRef(1)),
-          deleting(objectRef("pods", "default", "web-1"), { gracePeriodSeconds: 0 }),
-          reporting(objectRef("pods", "default", "web-1"), { phase: "Succeeded" }),
+          deleting(podRef("web-1"), { gracePeriodSeconds: 0 }),
+          reporting(podRef("web-1"), { phase: "Succeeded" }),
           patching(volumeRef(1), { spec: { claimRef: null } }),
           patching(volumeRef(1), { spec: { persistentVolumeReclaimPolicy: "Delete" } }),
         ),
         2,
       ),
     })
-    .map(({ claims, volumes, others: [storageClass, pods], workload }) => ({
+    .map(({ claims, volumes, others: [ofClaims, pods], workload }) => ({
       objects: [
-        storageClass,
+        ofClaims,
         ...claims.map((parts, i) => claimOf(i + 1, ...parts)),
         ...volumes.map((parts, i) => volumeOf(i + 1, ...parts)),
         ...pods,

@@ -3,8 +3,15 @@ import { outage } from "../../../engine/generators/episode.ts";
 import { fc } from "../../../engine/harness/suite/fast-check.ts";
 import type { Fault } from "../../../engine/simulator/faults.ts";
 import type { ClusterOperation } from "../../cluster/scenario/operations.ts";
-import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
-import { drawEpisode, type EpisodeGenerator, episodeStart, kubectl, objectRef } from "../shared/episode.ts";
+import {
+  drawEpisode,
+  type EpisodeGenerator,
+  episodeStart,
+  kubectl,
+  nodeRef,
+  objectRef,
+  podRef,
+} from "../shared/episode.ts";
 import { heldRequests } from "../shared/features/batch/disturbances.ts";
 import type { NetworkEpisodeContext } from "./services.ts";
 
@@ -29,10 +36,6 @@ function manifest(name: string, app: string, type: Type, clusterIP: string, node
   return { apiVersion: "v1", kind: "Service", metadata: { name, namespace: "default" }, spec };
 }
 
-function create(atMs: number, session: number, object: ManifestSpec): ClusterOperation {
-  return { kind: "create", atMs, session, objects: [object], manifests: [] };
-}
-
 function remove(atMs: number, session: number, name: string): ClusterOperation {
   return kubectl.delete(atMs, session, objectRef("services", "default", name));
 }
@@ -50,11 +53,10 @@ export const competingServices: EpisodeGenerator<NetworkEpisodeContext> = (conte
   }).map(({ atMs, app, offset, type, apartMs, afterMs, count }) => {
     const clusterIP = `${ADDRESS_PREFIX}${FIRST_ADDRESS + offset}`;
     const service = (name: string) => manifest(`r${offset}-${name}`, app, type, clusterIP, FIRST_PORT + offset);
-    const workload = Array.from({ length: count }, (_, i) => create(atMs + i * apartMs, i, service(`${i}`)));
+    const workload = Array.from({ length: count }, (_, i) => kubectl.create(atMs + i * apartMs, i, [service(`${i}`)]));
     const later = atMs + count * apartMs + 1500;
     return {
-      faults: [],
-      workload: [...workload, remove(later, 0, `r${offset}-0`), create(later + afterMs, 1, service("late"))],
+      workload: [...workload, remove(later, 0, `r${offset}-0`), kubectl.create(later + afterMs, 1, [service("late")])],
     };
   });
 
@@ -78,7 +80,7 @@ export const serviceChurn: EpisodeGenerator<NetworkEpisodeContext> = (context) =
     return {
       faults,
       workload: [
-        ...names.map((name, i) => create(atMs + i * everyMs, i % 3, manifest(name, app, type, "", 0))),
+        ...names.map((name, i) => kubectl.create(atMs + i * everyMs, i % 3, [manifest(name, app, type, "", 0)])),
         ...names.map((name, i) => remove(atMs + count * everyMs + staysMs + i * everyMs, i % 3, name)),
       ],
     };
@@ -98,7 +100,7 @@ export const blockPatchFails: EpisodeGenerator<NetworkEpisodeContext> = (context
         return { kind: "link", atMs: 0, on, durationMs: 60, from, to, loss: 1 };
       }),
     );
-    return { faults, workload: [] };
+    return { faults };
   });
 
 /**
@@ -115,8 +117,8 @@ export const transientNode: EpisodeGenerator<NetworkEpisodeContext> = (context) 
   }).map(({ atMs, heldMs, staysMs, isReplaced, holdsReads }) => {
     const node = { apiVersion: "v1", kind: "Node", metadata: { name: "transient" } };
     const life = (fromMs: number, forMs: number) => [
-      create(fromMs, 2, node),
-      kubectl.delete(fromMs + forMs, 2, objectRef("nodes", "", "transient")),
+      kubectl.create(fromMs, 2, [node]),
+      kubectl.delete(fromMs + forMs, 2, nodeRef("transient")),
     ];
     const hold = (request: string, durationMs: number) => heldRequests(context, request, { atMs }, durationMs);
     return {
@@ -147,15 +149,11 @@ export const nodeJoinsLate: EpisodeGenerator<NetworkEpisodeContext> = (context) 
     if (!isNew)
       return {
         faults: [{ kind: "crash", atMs: 1, target: nodes[index]!, downMs: atMs, torn: false }, ...faults],
-        workload: [],
       };
     const ref = { resource: "nodes", namespace: "", name: nodes[index]! };
     return {
       faults: [...faults, { kind: "kill", atMs: atMs + missingMs, target: kubelets[index]!, downMs: 200 }],
-      workload: [
-        kubectl.delete(atMs, session, ref),
-        kubectl.delete(atMs + 100, session, objectRef("pods", "default", `${backend.name}-*`)),
-      ],
+      workload: [kubectl.delete(atMs, session, ref), kubectl.delete(atMs + 100, session, podRef(`${backend.name}-*`))],
     };
   });
 };

@@ -2,6 +2,7 @@ import { inTimeOrder, weighted } from "../../../engine/generators/arbitrary.ts";
 import { type Arbitrary, fc } from "../../../engine/harness/suite/fast-check.ts";
 import { decode } from "../../../engine/harness/suite/schema.ts";
 import type { Profile } from "../../../engine/harness/suite/suite.ts";
+import { sumBy } from "../../../engine/simulator/collections.ts";
 import {
   CLUSTER_CIDR,
   type NetworkScenario,
@@ -13,6 +14,7 @@ import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
 import type { WorkloadKind } from "../../cluster/scenario/workload-plan.ts";
 import { topologyOf } from "../../cluster/system/process-ids.ts";
 import type { Area } from "../shared/areas.ts";
+import { listOf } from "../shared/draws.ts";
 import { withEarlyEnds } from "../shared/early-end.ts";
 import type { ClusterEpisode } from "../shared/episode.ts";
 import { SERVING_KINDS } from "../shared/features/feature.ts";
@@ -122,10 +124,7 @@ function withTraffic(base: ClusterScenario, profile: Profile, isGiven: boolean):
   const backends = backendsOf(objects);
   const ofUser = { onNodes: userServiceTrafficPlans(objects).slice(0, USER_PLANS_MAX), outside: [] };
   if (backends.length === 0) return fc.constant(withServices(base, [], ofUser, {}, []));
-  const pods = backends.reduce(
-    (sum, { resource, replicas }) => sum + (resource === "daemonsets" ? nodes : replicas),
-    0,
-  );
+  const pods = sumBy(backends, ({ resource, replicas }) => (resource === "daemonsets" ? nodes : replicas));
   return fc
     .record({
       services: isGiven ? fc.constant([]) : servicePlansFor(backends.map(({ name }) => name)),
@@ -137,7 +136,7 @@ function withTraffic(base: ClusterScenario, profile: Profile, isGiven: boolean):
       const cast = topologyOf({ ...base.system, traffic: true });
       const podAddresses = firstPodAddresses(ranges, nodes);
       const context = { cast, chaosMs: base.phases.chaosMs, services, backends, podAddresses };
-      const changes = () => fc.array(networkEpisode(["serviceChanges"], context), { minLength: 3, maxLength: 3 });
+      const changes = () => listOf(networkEpisode(["serviceChanges"], context), 3);
       const lengths = { minLength: profile.episodesMax, maxLength: 2 * profile.episodesMax };
       return fc
         .record({

@@ -4,12 +4,14 @@ import { weighted } from "../../../engine/generators/arbitrary.ts";
 import { type Arbitrary, fc } from "../../../engine/harness/suite/fast-check.ts";
 import type { TrafficPlanSpec } from "../../cluster/scenario/network.ts";
 import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
-import { changes, deleting, patching, reporting } from "../components/changes.ts";
-import { type Component, listOf, ofKind, oneOf, withProbability } from "../components/component.ts";
+import { changes } from "../components/changes.ts";
+import { type Component, ofKind, oneOf, withProbability } from "../components/component.ts";
 import { SERVICE, SLICE, zone, zonedNode } from "../components/endpoints.ts";
-import { objectRef } from "../shared/episode.ts";
-import type { Action } from "../shared/features/lifecycle/actions.ts";
+import { listOf } from "../shared/draws.ts";
+import { nodeRef } from "../shared/episode.ts";
+import { type Action, deleting, patching, reporting } from "../shared/features/lifecycle/actions.ts";
 import { overlay } from "../shared/overlay.ts";
+import { manifest } from "../shared/workloads.ts";
 import { conditions, foreignSliceManifest, PORTS, placeOf, slicePorts } from "./manual-slices.ts";
 
 const CLUSTER_IP = "10.96.0.10";
@@ -59,22 +61,13 @@ const service: Arbitrary<ManifestSpec> = fc
       ...(isBalanced && policies[1] === "Local" && { healthCheckNodePort: 30_999 }),
       ...affinity,
     };
-    return {
-      apiVersion: "v1",
-      kind: "Service",
-      metadata: { name: "web", labels },
-      spec,
-      ...(isBalanced && { status }),
-    };
+    return manifest("v1", "Service", "", "web", { metadata: { labels }, spec, ...(isBalanced && { status }) });
   });
 
 /** A second Service, with the same external address. Slices may move to it. */
-const OTHER: ManifestSpec = {
-  apiVersion: "v1",
-  kind: "Service",
-  metadata: { name: "other" },
+const OTHER = manifest("v1", "Service", "", "other", {
   spec: { clusterIP: "10.96.0.11", externalIPs: [EXTERNAL_IP], ports: PORTS },
-};
+});
 
 const ADDRESSES = ["10.244.1.1", "10.244.1.2", "10.244.2.1", "10.244.2.2", "10.244.2.3"];
 const places = fc.tuple(...ADDRESSES.map((address, i) => placeOf(address, i, [`node-${address.split(".")[2]}`])));
@@ -108,12 +101,12 @@ const plan: Arbitrary<TrafficPlanSpec> = fc
 
 const otherChange: Arbitrary<Action> = fc.oneof(
   policy.map((internalTrafficPolicy) => patching(SERVICE, { spec: { internalTrafficPolicy } })),
-  zone.map((name) => patching(objectRef("nodes", "", "node-1"), { metadata: { labels: { [keys.ZONE_LABEL]: name } } })),
+  zone.map((name) => patching(nodeRef("node-1"), { metadata: { labels: { [keys.ZONE_LABEL]: name } } })),
   fc.constantFrom(
     deleting(SLICE),
     patching(SLICE, { ports: PORTS.map((port) => ({ ...port, port: 8000 + port.port })) }),
     deleting(SERVICE),
-    deleting(objectRef("nodes", "", "node-2")),
+    deleting(nodeRef("node-2")),
     reporting(SERVICE, { loadBalancer: null }),
     patching(SERVICE, { spec: { sessionAffinity: "None", sessionAffinityConfig: null } }),
     patching(SERVICE, { spec: { externalIPs: [EXTERNAL_IP] } }),

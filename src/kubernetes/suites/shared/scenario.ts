@@ -10,6 +10,7 @@ import { planUserObjects, type UserObjects } from "../../cluster/scenario/user-m
 import { WORKLOAD_KINDS, type WorkloadKind, type WorkloadPlan } from "../../cluster/scenario/workload-plan.ts";
 import type { Area } from "./areas.ts";
 import { type ChaosPlan, withFaultsAndOperations, withFeaturesAndChaos } from "./chaos.ts";
+import { listOf } from "./draws.ts";
 import type { ClusterEpisodeContext } from "./episode.ts";
 import { storeFailovers } from "./episodes/store-failovers.ts";
 import { clusterEpisodeArbitrary, EPISODE_KINDS, type EpisodeKind } from "./episodes.ts";
@@ -17,7 +18,7 @@ import type { FeatureTable } from "./features/feature.ts";
 import { OPERATION_KINDS, SESSIONS, startReplicas } from "./operations.ts";
 import { overlay } from "./overlay.ts";
 import { quietSettings, REAL_TIMINGS, SHORT_TIMINGS, type Timings } from "./timings.ts";
-import { IMAGE_BEHAVIOURS, IMAGES } from "./workloads.ts";
+import { IMAGE_BEHAVIOURS, IMAGES, isJob } from "./workloads.ts";
 
 /**
  * The random choices for one cluster run: its size, its timings, and its kinds of operation, fault and episode. Each
@@ -100,11 +101,7 @@ const sizes: Arbitrary<ClusterShape> = fc.record({
   snapshots: weighted([3, false], [1, true]),
 });
 
-export const DEFAULT_CONFIG: GeneratorConfig = {
-  workloads: WORKLOAD_KINDS,
-  episodes: EPISODE_KINDS,
-  sizes,
-};
+export const DEFAULT_CONFIG: GeneratorConfig = { workloads: WORKLOAD_KINDS, episodes: EPISODE_KINDS, sizes };
 
 const plan: Arbitrary<Omit<WorkloadPlan, "name" | "kind" | "image" | "namespace">> = fc.record({
   replicas: startReplicas,
@@ -124,10 +121,9 @@ const plan: Arbitrary<Omit<WorkloadPlan, "name" | "kind" | "image" | "namespace"
 
 function planOf(kinds: readonly WorkloadKind[]): Arbitrary<Omit<WorkloadPlan, "name" | "namespace">> {
   return fc.tuple(fc.constantFrom(...kinds), plan, startImage).map(([kind, rest, image]) => {
-    const isJob = kind === "Job" || kind === "CronJob";
     // If both were 0, a rollout could not make progress.
     const surge = rest.unavailable === 0 && rest.surge === 0 ? 1 : rest.surge;
-    return { ...rest, surge, kind, image: isJob ? jobImage(image) : image };
+    return { ...rest, surge, kind, image: isJob({ kind }) ? jobImage(image) : image };
   });
 }
 
@@ -136,21 +132,14 @@ function plansOf(areas: readonly Area[], kinds: readonly WorkloadKind[], maxLeng
   const drawn =
     areas.length > 0
       ? fc.tuple(...areas.flatMap(({ workloads }) => workloads.map(planOf)))
-      : fc.array(planOf(kinds), { minLength: Math.min(2, maxLength), maxLength, size: "max" });
+      : listOf(planOf(kinds), Math.min(2, maxLength), maxLength);
   return drawn.map((list) =>
     list.map((plan, i): WorkloadPlan => ({ ...plan, name: `w${i + 1}`, namespace: "default" })),
   );
 }
 
-const startImage = fc.constantFrom(
-  IMAGES.v1,
-  IMAGES.v1,
-  IMAGES.v1,
-  IMAGES.slow,
-  IMAGES.flaky,
-  IMAGES.stubborn,
-  IMAGES.stalling,
-);
+const { v1, slow, flaky, stubborn, stalling } = IMAGES;
+const startImage = fc.constantFrom(v1, v1, v1, slow, flaky, stubborn, stalling);
 
 function jobImage(image: string): string {
   if (image === IMAGES.slow || image === IMAGES.stubborn) return IMAGES.longJob;

@@ -5,12 +5,12 @@ import { type Arbitrary, fc } from "../../../../engine/harness/suite/fast-check.
 import type { Fault } from "../../../../engine/simulator/faults.ts";
 import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
 import type { ManifestSpec } from "../../../cluster/scenario/schema.ts";
-import { objectRef } from "../../shared/episode.ts";
+import { mixture, rarely } from "../../shared/draws.ts";
+import { nodeRef, type ObjectRef, objectRef } from "../../shared/episode.ts";
 import { midWork } from "../../shared/episodes/node-restarts.ts";
 import { OTHER_CONDITION, otherField } from "../../shared/episodes/pods.ts";
-import { type Action, HOLD, type ObjectRef } from "../../shared/features/lifecycle/actions.ts";
+import { type Action, applying, deleting, HOLD, patching, reporting } from "../../shared/features/lifecycle/actions.ts";
 import { IMAGES } from "../../shared/workloads.ts";
-import { applying, deleting, patching, reporting } from "../changes.ts";
 import { GATE, NODE_LABELS, TAINT } from "./pods.ts";
 
 export const NODE = "node-1";
@@ -30,10 +30,6 @@ export const anyTime: Arbitrary<Time> = fc.oneof(
   fc.nat(16_000).map((ms) => () => ms),
 );
 
-function strategic(object: ObjectRef, patch: ManifestSpec, more: object = {}): Action {
-  return (atMs) => [{ kind: "patch", atMs, session: 0, ...object, type: "strategic", patch, ...more }];
-}
-
 function followedBy(first: Action, gapMs: number, second: Action): Action {
   return (atMs) => [...first(atMs), ...second(atMs + gapMs)];
 }
@@ -44,13 +40,9 @@ export type PodChange = (pod: ManifestSpec, ref: ObjectRef) => Action;
 const seconds = fc.integer({ min: 1, max: 6 });
 const gapMs = fc.constantFrom(1, 400, 1500);
 
-export const deletion = fc
+export const deletion: Arbitrary<PodChange> = fc
   .constantFrom({}, {}, { gracePeriodSeconds: 0 }, { gracePeriodSeconds: 1 }, { gracePeriodSeconds: 5 })
-  .map(
-    (options): PodChange =>
-      (_, ref) =>
-        deleting(ref, options),
-  );
+  .map((options) => (_, ref) => deleting(ref, options));
 
 const secondDeletion = fc.tuple(gapMs, fc.nat(6)).map(
   ([ms, gracePeriodSeconds]): PodChange =>
@@ -64,10 +56,8 @@ const heldDeletion = fc.constant<PodChange>((_, ref) =>
 );
 
 /** Another pod takes the name while the containers of this one still stop. */
-const replacement = gapMs.map(
-  (ms): PodChange =>
-    (pod, ref) =>
-      followedBy(deleting(ref, { gracePeriodSeconds: 0 }), ms, applying(pod)),
+const replacement: Arbitrary<PodChange> = gapMs.map(
+  (ms) => (pod, ref) => followedBy(deleting(ref, { gracePeriodSeconds: 0 }), ms, applying(pod)),
 );
 
 const newImage = fc.tuple(fc.nat(5), weighted([5, IMAGES.v2], [1, IMAGES.missing])).map(
@@ -77,18 +67,16 @@ const newImage = fc.tuple(fc.nat(5), weighted([5, IMAGES.v2], [1, IMAGES.missing
       const places = ["containers", "initContainers"].flatMap((list) =>
         (spec[list] ?? []).map(({ name }) => ({ [list]: [{ name, image }] })),
       );
-      return strategic(ref, { spec: places[choice % places.length] });
+      return patching(ref, { spec: places[choice % places.length] }, { type: "strategic" });
     },
 );
 
-const deadline = seconds.map(
-  (activeDeadlineSeconds): PodChange =>
-    (_, ref) =>
-      patching(ref, { spec: { activeDeadlineSeconds } }),
+const deadline: Arbitrary<PodChange> = seconds.map(
+  (activeDeadlineSeconds) => (_, ref) => patching(ref, { spec: { activeDeadlineSeconds } }),
 );
 
 /** A controller or a person writes the pod's status. */
-const foreignStatus = fc
+const foreignStatus: Arbitrary<PodChange> = fc
   .oneof(
     otherField,
     fc.constantFrom(
@@ -98,23 +86,19 @@ const foreignStatus = fc
       { conditions: [{ type: GATE, status: "True" }] },
     ),
   )
-  .map(
-    (status): PodChange =>
-      (_, ref) =>
-        strategic(ref, { status }, { subresource: "status" }),
-  );
+  .map((status) => (_, ref) => patching(ref, { status }, { type: "strategic", subresource: "status" }));
 
-const anyChange: Arbitrary<PodChange> = fc.oneof(
-  { weight: 3, arbitrary: deletion },
-  { weight: 4, arbitrary: newImage },
-  { weight: 3, arbitrary: foreignStatus },
-  secondDeletion,
-  heldDeletion,
-  replacement,
-  deadline,
+const anyChange: Arbitrary<PodChange> = mixture(
+  [3, deletion],
+  [4, newImage],
+  [3, foreignStatus],
+  [1, secondDeletion],
+  [1, heldDeletion],
+  [1, replacement],
+  [1, deadline],
 );
 
-const NODE_REF = objectRef("nodes", "", NODE);
+const NODE_REF = nodeRef(NODE);
 const [POOL] = Object.keys(NODE_LABELS);
 
 /** Generates a change of the Node after which it admits fewer pods. */
@@ -157,20 +141,15 @@ function criCall(name: string): string {
   return `criCall ${name}`;
 }
 
-export const point: Arbitrary<Pick<ClusterOperation, "on">> = fc.oneof(
-  { weight: 2, arbitrary: fc.constant({}) },
-  { weight: 1, arbitrary: fc.record({ on: step }) },
-);
+export const point: Arbitrary<Pick<ClusterOperation, "on">> = rarely(3, fc.record({ on: step }));
 
 /** Generates a change of a pod. A single operation may wait for a step of the kubelet. */
-export const podChange = fc.tuple(anyChange, point).map(
-  ([change, on]): PodChange =>
-    (pod, ref) =>
-    (atMs) => {
-      const operations = change(pod, ref)(atMs);
-      return operations.length === 1 ? [{ ...operations[0]!, ...on }] : operations;
-    },
-);
+export const podChange: Arbitrary<PodChange> = fc
+  .tuple(anyChange, point)
+  .map(([change, on]) => (pod, ref) => (atMs) => {
+    const operations = change(pod, ref)(atMs);
+    return operations.length === 1 ? [{ ...operations[0]!, ...on }] : operations;
+  });
 
 const durationMs = fc.constantFrom(50, 500, 2000, 4000);
 
@@ -192,26 +171,29 @@ export const brokenStart: Arbitrary<(start: Trigger) => Fault> = fc
   )
   .map(
     ([stop, call, edge]) =>
-      ({ atMs }) =>
-        stop({ atMs, on: onSend(KUBELET, criCall(call), 1, edge) }),
+      (start) =>
+        stop({ atMs: start.atMs, on: onSend(KUBELET, criCall(call), 1, edge) }),
   );
 
 /** The network fails just when the kubelet writes a status, so that the request or its answer is lost. */
 const lostStatus = fc.tuple(outageOf("partition", KUBELET), fc.constantFrom("before", "after")).map(
   ([cut, edge]) =>
-    ({ atMs }: Trigger) =>
-      cut({ atMs, on: onSend(KUBELET, STATUS_WRITE, 1, edge) }),
+    (start: Trigger) =>
+      cut({ atMs: start.atMs, on: onSend(KUBELET, STATUS_WRITE, 1, edge) }),
 );
 
-export const fault: Arbitrary<(start: Trigger) => Fault> = fc.oneof(
-  { weight: 6, arbitrary: kubeletRestart },
-  { weight: 3, arbitrary: outageOf("kill", RUNTIME) },
-  { weight: 3, arbitrary: outageOf("crash", NODE) },
-  { weight: 2, arbitrary: outageOf("partition", KUBELET) },
-  { weight: 2, arbitrary: lostStatus },
-  outageOf("pause", RUNTIME),
-  outageOf("pause", KUBELET),
-  fc
-    .constantFrom(-3000, 3000)
-    .map((byMs) => (start: Trigger) => ({ kind: "clockJump", ...start, target: NODE, byMs }) as const),
+export const fault: Arbitrary<(start: Trigger) => Fault> = mixture(
+  [6, kubeletRestart],
+  [3, outageOf("kill", RUNTIME)],
+  [3, outageOf("crash", NODE)],
+  [2, outageOf("partition", KUBELET)],
+  [2, lostStatus],
+  [1, outageOf("pause", RUNTIME)],
+  [1, outageOf("pause", KUBELET)],
+  [
+    1,
+    fc
+      .constantFrom(-3000, 3000)
+      .map((byMs) => (start: Trigger) => ({ kind: "clockJump", ...start, target: NODE, byMs }) as const),
+  ],
 );

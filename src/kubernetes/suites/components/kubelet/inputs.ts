@@ -5,13 +5,14 @@ import { type Arbitrary, fc } from "../../../../engine/harness/suite/fast-check.
 import type { Fault } from "../../../../engine/simulator/faults.ts";
 import { clusterWith } from "../../../cluster/scenario/schema.ts";
 import { topologyOf } from "../../../cluster/system/process-ids.ts";
-import { objectRef } from "../../shared/episode.ts";
+import { listOf, mixture } from "../../shared/draws.ts";
+import { podRef } from "../../shared/episode.ts";
 import { killsAtEachStep } from "../../shared/episodes/node-restarts.ts";
 import { PRIORITY_CLASS, podOf } from "../../shared/episodes/pods.ts";
-import type { Action } from "../../shared/features/lifecycle/actions.ts";
+import { type Action, applying } from "../../shared/features/lifecycle/actions.ts";
 import { IMAGES } from "../../shared/workloads.ts";
-import { applying, inOrder } from "../changes.ts";
-import { ago, type Inputs, listOf, oneOf, withProbability } from "../component.ts";
+import { inOrder } from "../changes.ts";
+import { ago, type Inputs, oneOf, withProbability } from "../component.ts";
 import { type Dependency, dependency } from "./dependencies.ts";
 import {
   addressBlock,
@@ -158,13 +159,13 @@ const fullNode = fc.record({
   ofNode: sometimes(0.4, fc.tuple(nearFocus, restriction)),
 });
 
-const story: Arbitrary<Story> = fc.oneof(
-  { weight: 4, arbitrary: troubledStart },
-  { weight: 4, arbitrary: lateRestart },
-  { weight: 2, arbitrary: fullNode },
-  { weight: 2, arbitrary: lostSandbox },
-  { weight: 1, arbitrary: repeatedRestarts },
-  { weight: 1, arbitrary: memoryPressure },
+const story: Arbitrary<Story> = mixture(
+  [4, troubledStart],
+  [4, lateRestart],
+  [2, fullNode],
+  [2, lostSandbox],
+  [1, repeatedRestarts],
+  [1, memoryPressure],
 );
 
 const settings = fc.record({
@@ -192,37 +193,30 @@ export const kubeletInputs: Arbitrary<Inputs> = fc
     block: sometimes(0.08, fc.tuple(fc.integer({ min: 100, max: 3000 }), addressBlock)),
     settings,
   })
-  .map(
-    ({
-      story: { focusMs, lives, faults, ofNode },
-      needed,
-      other,
-      block,
-      settings: { calls, kubelet, pods, ...runtime },
-    }) => {
-      const parts = lives.map((life, i) =>
-        partsOf(i, i === 0 && needed ? { ...life, plan: withDependency(life.plan, needed[1]) } : life, focusMs),
-      );
-      const others = [needed && ([needed[0], needed[1].change] as const), ofNode, other].flatMap((one) =>
-        one ? [[one[0](focusMs), one[1]] as const] : [],
-      );
-      const config = {
-        ...BASE.config,
-        // The kubelet waits for volumes and addresses only in a cluster with these controllers. Operations do their work.
-        controllers: { ...(needed && { "persistentvolume-attach-detach": {} }), ...(block && { "node-ipam": {} }) },
-        kubelet: { ...BASE.config.kubelet, ...kubelet },
-        runtime: { ...BASE.config.runtime, ...calls },
-      };
-      const images = [...BASE.images, ...parts.flatMap((part) => part.images)];
-      const classes = lives.length > 2 ? [PRIORITY_CLASS] : [];
-      return {
-        objects: [...parts.flatMap((part) => part.objects), ...(needed?.[1].objects ?? []), ...classes],
-        workload: inOrder([...parts.flatMap((part) => part.actions), ...others, ...(block ? [block] : [])]),
-        faults: faults.map(([at, on, faultAt]) => faultAt({ atMs: at(focusMs), ...on })),
-        system: { ...BASE, ...runtime, node: { ...BASE.node, pods }, images, config },
-      };
-    },
-  );
+  .map(({ story: { focusMs, lives, faults, ofNode }, needed, other, block, settings }) => {
+    const { calls, kubelet, pods, ...runtime } = settings;
+    const parts = lives.map((life, i) =>
+      partsOf(i, i === 0 && needed ? { ...life, plan: withDependency(life.plan, needed[1]) } : life, focusMs),
+    );
+    const others = [needed && ([needed[0], needed[1].change] as const), ofNode, other].flatMap((one) =>
+      one ? [[one[0](focusMs), one[1]] as const] : [],
+    );
+    const config = {
+      ...BASE.config,
+      // The kubelet waits for volumes and addresses only in a cluster with these controllers. Operations do their work.
+      controllers: { ...(needed && { "persistentvolume-attach-detach": {} }), ...(block && { "node-ipam": {} }) },
+      kubelet: { ...BASE.config.kubelet, ...kubelet },
+      runtime: { ...BASE.config.runtime, ...calls },
+    };
+    const images = [...BASE.images, ...parts.flatMap((part) => part.images)];
+    const classes = lives.length > 2 ? [PRIORITY_CLASS] : [];
+    return {
+      objects: [...parts.flatMap((part) => part.objects), ...(needed?.[1].objects ?? []), ...classes],
+      workload: inOrder([...parts.flatMap((part) => part.actions), ...others, ...(block ? [block] : [])]),
+      faults: faults.map(([at, on, faultAt]) => faultAt({ atMs: at(focusMs), ...on })),
+      system: { ...BASE, ...runtime, node: { ...BASE.node, pods }, images, config },
+    };
+  });
 
 /** Returns the object, the images and the timed actions of the pod with this index. */
 function partsOf(index: number, { plan, created, changes }: Life, focusMs: number) {
@@ -230,7 +224,7 @@ function partsOf(index: number, { plan, created, changes }: Life, focusMs: numbe
   const { shape, images } = realized(name, plan);
   const pod = podOf(name, NODE, shape);
   const createdMs = created?.(focusMs) ?? 0;
-  const ref = objectRef("pods", "default", name);
+  const ref = podRef(name);
   const later = changes.map(([at, change]) => [Math.max(createdMs, at(focusMs)), change(pod, ref)] as const);
   // The order of creation differs from that of the names, and a pod is older than its start.
   const metadata = { ...shape.metadata, creationTimestamp: ago(2 + index) };

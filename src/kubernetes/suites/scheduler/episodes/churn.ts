@@ -4,6 +4,7 @@ import { type Arbitrary, fc } from "../../../../engine/harness/suite/fast-check.
 import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
 import type { ManifestSpec } from "../../../cluster/scenario/schema.ts";
 import type { WorkloadPatch } from "../../../cluster/scenario/workload-plan.ts";
+import { listOf, mixture } from "../../shared/draws.ts";
 import {
   anyNode,
   type ClusterEpisode,
@@ -11,11 +12,12 @@ import {
   type EpisodeGenerator,
   episodeStart,
   kubectl,
-  objectRef,
+  nodeRef,
+  podRef,
 } from "../../shared/episode.ts";
 import { nodeChange, nodePlans, toleration } from "../../shared/features/scheduling/nodes.ts";
 import { IMAGES } from "../../shared/workloads.ts";
-import { bareNode, created, inPool, taintsReplaced } from "../bare-nodes.ts";
+import { bareNode, inPool, taintsReplaced } from "../bare-nodes.ts";
 import { placedPodPlan, pod } from "../workloads.ts";
 import { podDeleted, schedulerFault, schedulerFaults, schedulerPoint } from "./actions.ts";
 
@@ -37,10 +39,10 @@ function group({ context, apps, patches }: Site, app: string) {
     plan: placedPodPlan(context, app, apps).map((plan) => ({ ...plan, patches: [...patches, ...plan.patches!] })),
     count: fc.integer({ min: 1, max: 4 }),
     afterMs: fc.constantFrom(0, 0, 100, 1000, 2500),
-    more: fc.oneof(
-      { weight: 14, arbitrary: fc.constant({}) },
-      { weight: 1, arbitrary: fc.record({ nodeName: anyNode(context) }) },
-      { weight: 1, arbitrary: fc.constant({ schedulerName: "other-scheduler" }) },
+    more: mixture(
+      [14, fc.constant({})],
+      [1, fc.record({ nodeName: anyNode(context) })],
+      [1, fc.constant({ schedulerName: "other-scheduler" })],
     ),
   });
 }
@@ -50,7 +52,7 @@ function change({ apps, nodeChange }: Site, pods: readonly ManifestSpec[]): Arbi
   const ofPod = fc.constantFrom(...pods).chain((manifest) => {
     const { name } = manifest["metadata"] as { readonly name: string };
     const { tolerations } = manifest["spec"] as { readonly tolerations: readonly object[] };
-    const ref = objectRef("pods", "default", name);
+    const ref = podRef(name);
     return fc.oneof(
       fc.constant(podDeleted(name, 0)),
       fc.constant(podDeleted(name, 0, { gracePeriodSeconds: 0 })),
@@ -58,7 +60,7 @@ function change({ apps, nodeChange }: Site, pods: readonly ManifestSpec[]): Arbi
       toleration.map((added) => kubectl.patch(0, 3, ref, { spec: { tolerations: [...tolerations, added] } })),
     );
   });
-  return fc.oneof({ weight: 3, arbitrary: ofPod }, { weight: 1, arbitrary: nodeChange });
+  return mixture([3, ofPod], [1, nodeChange]);
 }
 
 function churn(site: Site): Arbitrary<ClusterEpisode> {
@@ -67,7 +69,7 @@ function churn(site: Site): Arbitrary<ClusterEpisode> {
     const lists = groups.map(({ plan, count, more }) =>
       Array.from({ length: count }, (_, i) => pod(`${plan.app}-${id}-${i + 1}`, plan, more)),
     );
-    const arrivals = lists.map((list, i) => created(atMs + groups[i]!.afterMs, i % 3, list));
+    const arrivals = lists.map((list, i) => kubectl.create(atMs + groups[i]!.afterMs, i % 3, list));
     const when = fc.record(
       { atMs: fc.integer({ min: atMs, max: atMs + 8000 }), on: schedulerPoint },
       { requiredKeys: ["atMs"] },
@@ -75,7 +77,7 @@ function churn(site: Site): Arbitrary<ClusterEpisode> {
     const anyChange = change(site, lists.flat());
     return fc
       .record({
-        changes: fc.array(fc.tuple(anyChange, when), { maxLength: 8, size: "max" }),
+        changes: listOf(fc.tuple(anyChange, when), 0, 8),
         duringFault: fc.tuple(anyChange, site.nodeChange),
         faultKind: schedulerFault,
         faultAtMs: fc.integer({ min: atMs, max: atMs + 6000 }),
@@ -127,7 +129,7 @@ export const barePodChurn: EpisodeGenerator = (given) =>
       const { node, key, value, effect, remove } = operation;
       return taintsReplaced(node, remove || effect === "NoExecute" ? [] : [{ key, value, effect }]);
     };
-    const deletion = anyNode(context).map((node) => kubectl.delete(0, 3, objectRef("nodes", "", node)));
+    const deletion = anyNode(context).map((node) => kubectl.delete(0, 3, nodeRef(node)));
     const anyNodeChange = fc.oneof(nodeChange(context).map(asPatch), deletion);
     const site = { context, apps: BARE_APPS, patches: inPool(POOL), nodeChange: anyNodeChange };
     const drawn = fc.tuple(
@@ -140,6 +142,6 @@ export const barePodChurn: EpisodeGenerator = (given) =>
         const labels = { ...plan.labels, [ZONE_LABEL]: `zone-${(i % 2) + 1}` };
         return bareNode(nodes[i]!, POOL, { ...plan, labels, images: images[i]! });
       });
-      return { workload: [created(atMs, 0, objects), ...workload], faults };
+      return { workload: [kubectl.create(atMs, 0, objects), ...workload], faults };
     });
   });

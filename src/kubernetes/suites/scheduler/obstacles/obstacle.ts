@@ -2,9 +2,9 @@ import { type Arbitrary, fc } from "../../../../engine/harness/suite/fast-check.
 import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
 import type { ManifestSpec } from "../../../cluster/scenario/schema.ts";
 import type { WorkloadPatch } from "../../../cluster/scenario/workload-plan.ts";
-import { kubectl, objectRef } from "../../shared/episode.ts";
+import { kubectl, objectRef, podRef } from "../../shared/episode.ts";
 import { IMAGES } from "../../shared/workloads.ts";
-import { created, inPool, POOL } from "../bare-nodes.ts";
+import { inPool, POOL } from "../bare-nodes.ts";
 import { podDeleted } from "../episodes/actions.ts";
 import { pod } from "../workloads.ts";
 
@@ -100,11 +100,11 @@ export function deleteOccupant(name: string): ClusterOperation {
 }
 
 export function createObject(object: ManifestSpec): ClusterOperation {
-  return created(0, 3, [object]);
+  return kubectl.create(0, 3, [object]);
 }
 
 export function relabelPod(name: string, app: string): ClusterOperation {
-  return kubectl.label(0, 3, objectRef("pods", "default", name), { app });
+  return kubectl.label(0, 3, podRef(name), { app });
 }
 
 /** Sets a label of an object without a namespace; null removes it. */

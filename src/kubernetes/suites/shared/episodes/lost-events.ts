@@ -1,15 +1,15 @@
-import { onSend } from "../../../../engine/generators/episode.ts";
+import { onSend, outage } from "../../../../engine/generators/episode.ts";
 import { fc } from "../../../../engine/harness/suite/fast-check.ts";
-import type { Fault } from "../../../../engine/simulator/faults.ts";
 import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
+import { listOf } from "../draws.ts";
 import {
   anyOf,
   anyWorkload,
   drawEpisode,
   type EpisodeGenerator,
   episodeStart,
+  firstPodOf,
   kubectl,
-  objectRef,
   workloadRef,
 } from "../episode.ts";
 import { IMAGES, manifestsOf } from "../workloads.ts";
@@ -24,17 +24,13 @@ export const eventsLost: EpisodeGenerator = (context) =>
   drawEpisode({
     atMs: episodeStart(context),
     plan: anyWorkload(context, "Deployment", "StatefulSet", "ReplicaSet", "Job"),
-    lost: fc.array(fc.tuple(fc.constantFrom(...LOST_RESOURCES), fc.integer({ min: 1, max: 4 })), {
-      minLength: 1,
-      maxLength: 3,
-      size: "max",
-    }),
+    lost: listOf(fc.tuple(fc.constantFrom(...LOST_RESOURCES), fc.integer({ min: 1, max: 4 })), 1, 3),
     afterMs: fc.integer({ min: 0, max: 3000 }),
     action: fc.constantFrom("scale", "setImage", "delete", "delete"),
   }).map(({ atMs, plan, lost, afterMs, action }) => {
     const ref = workloadRef(plan);
     const at = atMs + afterMs;
-    const pod = { resource: "pods", namespace: plan.namespace, name: `${plan.name}-*` };
+    const pod = firstPodOf(plan);
     const workload: ClusterOperation[] = [];
     if (plan.kind === "Job" || action === "delete")
       workload.push(kubectl.delete(atMs, 0, pod), kubectl.delete(at, 1, pod));
@@ -50,11 +46,7 @@ export const missedJobEvents: EpisodeGenerator = (context) =>
     atMs: episodeStart(context, 10_000),
     plan: anyWorkload(context, "Job"),
     image: fc.constantFrom(IMAGES.job, IMAGES.failingJob, IMAGES.longJob),
-    lost: fc.array(fc.tuple(fc.constantFrom("pods", "pods", "jobs"), fc.integer({ min: 1, max: 30 })), {
-      minLength: 1,
-      maxLength: 4,
-      size: "max",
-    }),
+    lost: listOf(fc.tuple(fc.constantFrom("pods", "pods", "jobs"), fc.integer({ min: 1, max: 30 })), 1, 4),
     deletesPods: fc.boolean(),
     heldMs: fc.constantFrom(0, 0, 0, 1000, 3000),
   }).map(({ atMs, plan, image, lost, deletesPods, heldMs }) => {
@@ -64,7 +56,7 @@ export const missedJobEvents: EpisodeGenerator = (context) =>
     // Also deletes pods that have finished. In a long Job, some pods fail while others run.
     if (deletesPods)
       for (const afterMs of [4500, 6500, 9000])
-        workload.push(kubectl.delete(atMs + afterMs, 1, objectRef("pods", plan.namespace, `${name}-*`)));
+        workload.push(kubectl.delete(atMs + afterMs, 1, firstPodOf({ ...plan, name })));
     // Events are lost, or late if `heldMs` is set.
     const faults = lost.flatMap(([resource, nth]) => {
       if (heldMs === 0) return unseenEvent(context, resource, atMs, nth);
@@ -85,17 +77,15 @@ export const servicesChange: EpisodeGenerator = (context) =>
     const { name, namespace } = plan;
     const service = { resource: "services", namespace, name };
     const slices = { resource: "endpointslices", namespace, name: `${name}-*` };
-    const workload: ClusterOperation[] =
-      action === "recreate"
-        ? [kubectl.delete(atMs, 0, service, { wait: true }), kubectl.apply(atMs + 1, 0, manifestsOf(plan))]
-        : action === "deleteSlices"
-          ? [kubectl.delete(atMs, 0, slices)]
-          : [kubectl.patch(atMs, 0, slices, { endpoints: [] })];
-    const faults: readonly Fault[] =
-      faultKind === "none"
-        ? []
-        : faultKind === "manager"
-          ? [{ kind: "kill", atMs: atMs + 2, target: "managerLeader", downMs: 200 }]
-          : unseenEvent(context, "endpointslices", atMs, 1);
-    return { faults, workload };
+    const workloads = {
+      recreate: [kubectl.delete(atMs, 0, service, { wait: true }), kubectl.apply(atMs + 1, 0, manifestsOf(plan))],
+      deleteSlices: [kubectl.delete(atMs, 0, slices)],
+      emptySlices: [kubectl.patch(atMs, 0, slices, { endpoints: [] })],
+    };
+    const faults = {
+      none: [],
+      manager: [outage("kill", { atMs: atMs + 2 }, "managerLeader", 200)],
+      event: unseenEvent(context, "endpointslices", atMs, 1),
+    };
+    return { faults: faults[faultKind], workload: workloads[action] };
   });

@@ -11,13 +11,14 @@ import type { Fault, FaultPointSpec } from "../../../../engine/simulator/faults.
 import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
 import type { WorkloadPlan } from "../../../cluster/scenario/workload-plan.ts";
 import { API_WRITE } from "../../../cluster/system/digest.ts";
+import { listOf, mixture, oneIn } from "../draws.ts";
 import { type ClusterEpisode, type ClusterEpisodeContext, EMPTY_EPISODE, episodeStart } from "../episode.ts";
 import { changeArbitrary, type OperationKind } from "../operations.ts";
 import { resourceOf } from "../workloads.ts";
-import { laggingServer } from "./watch-delays.ts";
+import { heldFromServers, heldToServers, laggingServer, serverRestarts } from "./watch-delays.ts";
 
 /** An API client, such as a controller manager, that has work to do because of a change. */
-interface Component {
+export interface Component {
   readonly process: string;
   /** The kinds of write that the component makes, each as verb and resource. */
   readonly writes: readonly string[];
@@ -62,11 +63,7 @@ function componentFor({ kind, service, budget }: WorkloadPlan, { cast }: Cluster
   const kubelet = fc
     .constantFrom("busyKubelet", ...cast.kubelets)
     .map((process) => ({ process, writes: ["patch pods/status", "delete pods"], watches: ["pods"] }));
-  return fc.oneof(
-    { weight: 6, arbitrary: fc.constant(manager) },
-    { weight: 1, arbitrary: fc.constant(scheduler) },
-    { weight: 2, arbitrary: kubelet },
-  );
+  return mixture([6, fc.constant(manager)], [1, fc.constant(scheduler)], [2, kubelet]);
 }
 
 /**
@@ -107,10 +104,10 @@ const PERTURBATIONS = {
   pause: ({ component, write, durationMs }) => [outage("pause", write, component.process, durationMs)],
   /** Delays the component's writes, so that they take effect when they are already obsolete. */
   lateWrites: ({ context, component, start, durationMs }) =>
-    context.cast.apiServers.map((to) => hold(start, durationMs, component.process, to, API_WRITE)),
+    heldToServers(context.cast, component.process, API_WRITE, start, durationMs),
   /** Delays the responses, so that a write succeeds but the component does not learn that in time. */
   lateAnswers: ({ context, component, write, durationMs }) =>
-    context.cast.apiServers.map((from) => hold(write, durationMs, from, component.process, "apiAnswer")),
+    heldFromServers(context.cast, component.process, "apiAnswer", write, durationMs),
   /** Kills an API server while a write is on its way to the store, so that the component cannot know the outcome. */
   serverRestart: ({ atMs, write }) => [outage("kill", { atMs, on: onSend("api", "call", write.on!.nth) }, "self", 100)],
   /** Delays the events of one informer, so that it lags behind the other informers and the component's own writes. */
@@ -121,7 +118,7 @@ const PERTURBATIONS = {
    */
   missedEvents: (site) => [
     ...holdEvents(site, { atMs: site.atMs }),
-    ...site.context.cast.apiServers.map((api) => outage("kill", { atMs: site.atMs + site.durationMs - 50 }, api, 100)),
+    ...serverRestarts(site.context.cast, { atMs: site.atMs + site.durationMs - 50 }, 100),
   ],
   /** The component restarts, and may list from a cache that lacks its last writes. */
   staleRestart: ({ context: { cast, leaseMs }, component, atMs, write, durationMs, node }) => [
@@ -148,23 +145,18 @@ export const PERTURBATION_KINDS = Object.keys(PERTURBATIONS) as readonly Perturb
  */
 const WEIGHTS: Partial<Record<Perturbation, number>> = { staleInformer: 5, restart: 2, lateWrites: 3 };
 
-function hold(start: Trigger, durationMs: number, from: string, to: string, name: string): Fault {
-  return { kind: "clog", ...start, durationMs, from, to, messages: [name] };
-}
-
 function holdEvents({ context, component, durationMs, resource }: Site, start: Trigger): readonly Fault[] {
-  const name = `apiWatchEvents ${resource}`;
-  return context.cast.apiServers.map((from) => hold(start, durationMs, from, component.process, name));
+  return heldFromServers(context.cast, component.process, `apiWatchEvents ${resource}`, start, durationMs);
 }
 
 /**
  * Generates the duration of a perturbation: mostly short, so that the cluster keeps working, but sometimes longer than
  * a timeout or a lease.
  */
-const duration = fc.oneof(
-  { weight: 2, arbitrary: fc.integer({ min: 100, max: 800 }) },
-  { weight: 2, arbitrary: fc.integer({ min: 800, max: 3000 }) },
-  { weight: 1, arbitrary: fc.integer({ min: 3000, max: 9000 }) },
+const duration = mixture(
+  [2, fc.integer({ min: 100, max: 800 })],
+  [2, fc.integer({ min: 800, max: 3000 })],
+  [1, fc.integer({ min: 3000, max: 9000 })],
 );
 
 /** Generates the faults of one perturbation, aimed at the work that a change at `atMs` causes in a component. */
@@ -206,12 +198,12 @@ export function perturbedChange(
         change: changeArbitrary(operations, { ...context, plans: [plan] }),
         afterMs: fc.oneof(fc.integer({ min: 1, max: 100 }), fc.integer({ min: 100, max: 3000 })),
         // A person may also act between two writes of the component.
-        race: fc.oneof({ weight: 3, arbitrary: fc.constant(null) }, { weight: 1, arbitrary: writePoint(component) }),
+        race: oneIn(4, writePoint(component), null),
       });
       return fc
         .record({
-          steps: fc.array(step, { minLength: 1, maxLength: 3, size: "max" }),
-          faults: weighted([3, 1], [1, 2]).chain((length) => fc.array(fault, { minLength: length, maxLength: length })),
+          steps: listOf(step, 1, 3),
+          faults: weighted([3, 1], [1, 2]).chain((length) => listOf(fault, length)),
         })
         .map(({ steps, faults }) => ({ faults: faults.flat(), workload: timed(steps, atMs + 1) }));
     }),

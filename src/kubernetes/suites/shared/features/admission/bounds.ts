@@ -5,10 +5,10 @@
 
 import { weighted } from "../../../../../engine/generators/arbitrary.ts";
 import { type Arbitrary, fc } from "../../../../../engine/harness/suite/fast-check.ts";
-import { type ClusterEpisodeContext, episodeStart, session } from "../../episode.ts";
-import { IMAGES, namespaceManifest } from "../../workloads.ts";
+import { listOf } from "../../draws.ts";
+import { type ClusterEpisodeContext, episodeStart, kubectl, session } from "../../episode.ts";
+import { IMAGES, manifest, namespaceManifest } from "../../workloads.ts";
 import type { ClusterPart } from "../feature.ts";
-import { namespaced } from "./policies.ts";
 
 const NAMESPACE = "bounded";
 const MIN = 20;
@@ -56,19 +56,18 @@ export function boundaryValues(context: ClusterEpisodeContext): Arbitrary<Cluste
     return fc
       .record({
         bounds: fc.subarray<object>([{ min: of(MIN) }, { max: of(MAX) }, ...ratio], { minLength: 1 }),
-        bodies: fc.array(isClaim ? claimBody(of) : podBody(of), { minLength: 8, maxLength: 8 }),
+        bodies: listOf(isClaim ? claimBody(of) : podBody(of), 8),
         atMs: episodeStart(context, 0),
         by: session,
       })
       .map(({ bounds, bodies, atMs, by }) => ({
         objects: [
           namespaceManifest(NAMESPACE),
-          namespaced("LimitRange", NAMESPACE, "bounds", { spec: { limits: [Object.assign({ type }, ...bounds)] } }),
+          manifest("v1", "LimitRange", NAMESPACE, "bounds", { spec: { limits: [Object.assign({ type }, ...bounds)] } }),
         ],
-        workload: bodies.map((body, i) => {
-          const objects = [namespaced(isClaim ? type : "Pod", NAMESPACE, `edge-${i}`, body)];
-          return { kind: "create", atMs, session: by, objects, manifests: [] } as const;
-        }),
+        workload: bodies.map((body, i) =>
+          kubectl.create(atMs, by, [manifest("v1", isClaim ? type : "Pod", NAMESPACE, `edge-${i}`, body)]),
+        ),
       }));
   });
 }

@@ -5,11 +5,13 @@
 
 import { type Arbitrary, fc } from "../../../../../engine/harness/suite/fast-check.ts";
 import type { ClusterOperation } from "../../../../cluster/scenario/operations.ts";
+import { listOf } from "../../draws.ts";
 import { type ClusterEpisodeContext, episodeStart, kubectl, objectRef } from "../../episode.ts";
-import { namespaceManifest } from "../../workloads.ts";
+import { manifest, namespaceManifest } from "../../workloads.ts";
 import type { ClusterPart } from "../feature.ts";
 
 const NAMESPACE = "listed";
+const COLLECTION = { resource: "configmaps", namespace: NAMESPACE };
 const NAMES = ["a", "b", "c", "d", "e"];
 
 const tier = fc.constantFrom("front", "back");
@@ -20,10 +22,6 @@ const selection = fc.record({
   chunkSize: fc.constantFrom(1, 2, 2, 3),
 });
 
-function exactly<T>(length: number, value: Arbitrary<T>): Arbitrary<T[]> {
-  return fc.array(value, { minLength: length, maxLength: length });
-}
-
 /** Three sessions move objects into and out of a selection without a pause, while a fourth lists them in small pages. */
 export function listsDuringWrites(context: ClusterEpisodeContext): Arbitrary<ClusterPart> {
   const { sessions = 4 } = context;
@@ -32,32 +30,23 @@ export function listsDuringWrites(context: ClusterEpisodeContext): Arbitrary<Clu
   return fc
     .record({
       atMs: episodeStart(context, 0),
-      tiers: exactly(NAMES.length, tier),
-      writes: exactly(15, fc.tuple(fc.constantFrom(...NAMES), tier)),
-      lists: exactly(4, selection),
+      tiers: listOf(tier, NAMES.length),
+      writes: listOf(fc.tuple(fc.constantFrom(...NAMES), tier), 15),
+      lists: listOf(selection, 4),
     })
     .map(({ atMs, tiers, writes, lists }) => ({
       objects: [
         namespaceManifest(NAMESPACE),
-        ...NAMES.map((name, i) => ({
-          apiVersion: "v1",
-          kind: "ConfigMap",
-          metadata: { name, namespace: NAMESPACE, labels: { tier: tiers[i] } },
-        })),
+        ...NAMES.map((name, i) =>
+          manifest("v1", "ConfigMap", NAMESPACE, name, { metadata: { labels: { tier: tiers[i] } } }),
+        ),
       ],
       workload: [
         ...writes.map(([name, tier], i) =>
           kubectl.label(atMs, session(1 + (i % 3)), objectRef("configmaps", NAMESPACE, name), { tier, write: `${i}` }),
         ),
         ...lists.map(
-          (drawn): ClusterOperation => ({
-            kind: "get",
-            atMs,
-            session: session(0),
-            resource: "configmaps",
-            namespace: NAMESPACE,
-            ...drawn,
-          }),
+          (drawn): ClusterOperation => ({ kind: "get", atMs, session: session(0), ...COLLECTION, ...drawn }),
         ),
       ],
     }));

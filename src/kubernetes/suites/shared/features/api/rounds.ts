@@ -8,35 +8,17 @@ import { weighted } from "../../../../../engine/generators/arbitrary.ts";
 import { onSend, outage } from "../../../../../engine/generators/episode.ts";
 import { type Arbitrary, fc } from "../../../../../engine/harness/suite/fast-check.ts";
 import type { Fault } from "../../../../../engine/simulator/faults.ts";
-import type { ClusterOperation } from "../../../../cluster/scenario/operations.ts";
 import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
+import { listOf } from "../../draws.ts";
 import { episodeStart, objectRef, session } from "../../episode.ts";
 import { laggingServer } from "../../episodes/watch-delays.ts";
-import type { ClusterPart, FeatureContext } from "../feature.ts";
-
-/** An operation without its time and session. */
-export type Command = ClusterOperation extends infer One
-  ? One extends unknown
-    ? Omit<One, "atMs" | "session">
-    : never
-  : never;
+import { type ClusterPart, type Command, type FeatureContext, joinParts } from "../feature.ts";
 
 interface Options {
   readonly as?: string;
   readonly subresource?: "status" | "resize" | "approval";
   /** Whether the request is a dry run. Defaults to true. */
   readonly dryRun?: boolean;
-}
-
-export function manifest(
-  apiVersion: string,
-  kind: string,
-  namespace: string,
-  name: string,
-  rest: object = {},
-): ManifestSpec {
-  const { metadata = {}, ...content } = rest as { readonly metadata?: object };
-  return { apiVersion, kind, metadata: { name, ...(namespace && { namespace }), ...metadata }, ...content };
 }
 
 function refOf({ apiVersion, kind, metadata }: ManifestSpec) {
@@ -74,9 +56,10 @@ export function changeOf(versions: Arbitrary<ManifestSpec>): Arbitrary<readonly 
   );
 }
 
-/** Generates between `minLength` and `maxLength` of the values, in random order. Each length is equally likely. */
-export function some<T>(values: readonly T[], minLength = 0, maxLength = 2): Arbitrary<T[]> {
-  return fc.shuffledSubarray([...values], { minLength, maxLength });
+/** Generates the first version of each of these objects, after some fixed ones, and the changes of any of them. */
+export function changing(versions: readonly Arbitrary<ManifestSpec>[], fixed: readonly ManifestSpec[] = []) {
+  const objects = fc.tuple(...versions).map((drawn) => [...fixed, ...drawn]);
+  return { objects, change: changeOf(fc.oneof(...versions)) };
 }
 
 interface Rounds {
@@ -113,13 +96,7 @@ export function faultsOf({ cast }: FeatureContext, atMs: number): Arbitrary<read
 export function inRounds(context: FeatureContext, { objects, change, request, count }: Rounds): Arbitrary<ClusterPart> {
   const round = episodeStart(context, 1000).chain((atMs) =>
     fc
-      .tuple(
-        change,
-        fc.array(request, { minLength: count, maxLength: count }),
-        session,
-        fc.option(session, { freq: 2 }),
-        faultsOf(context, atMs - 1),
-      )
+      .tuple(change, listOf(request, count), session, fc.option(session, { freq: 2 }), faultsOf(context, atMs - 1))
       .map(([changes, requests, first, second, faults]) => ({
         faults,
         workload: [
@@ -128,10 +105,8 @@ export function inRounds(context: FeatureContext, { objects, change, request, co
         ],
       })),
   );
-  return fc.tuple(objects, fc.array(round, { minLength: ROUNDS, maxLength: ROUNDS })).map(([first, rounds]) => ({
-    objects: first,
-    system: { config: { apiServer: { disableAdmissionPlugins: [] } } },
-    workload: rounds.flatMap(({ workload }) => workload),
-    faults: rounds.flatMap(({ faults }) => faults),
-  }));
+  const system = { config: { apiServer: { disableAdmissionPlugins: [] } } };
+  return fc
+    .tuple(objects, listOf(round, ROUNDS))
+    .map(([first, rounds]) => joinParts([{ objects: first, system }, ...rounds]));
 }

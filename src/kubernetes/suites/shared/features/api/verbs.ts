@@ -3,8 +3,10 @@
 import { weighted } from "../../../../../engine/generators/arbitrary.ts";
 import { type Arbitrary, fc } from "../../../../../engine/harness/suite/fast-check.ts";
 import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
-import { episodeStart, session } from "../../episode.ts";
-import type { ClusterPart, FeatureContext } from "../feature.ts";
+import { listOf, mixture, some, someOf } from "../../draws.ts";
+import { episodeStart, type ObjectRef, session } from "../../episode.ts";
+import { manifest, namespaceManifest } from "../../workloads.ts";
+import { type ClusterPart, type Command, type FeatureContext, joinParts } from "../feature.ts";
 import {
   content,
   jsonPatch,
@@ -13,10 +15,9 @@ import {
   labelChanges,
   labels,
   mergePatch,
-  someOf,
   strategicPatch,
 } from "./patches.ts";
-import { type Command, faultsOf, manifest, some } from "./rounds.ts";
+import { faultsOf } from "./rounds.ts";
 
 /**
  * Two namespaces, of which one name is a prefix of the other, so that their keys in the store share that prefix too.
@@ -26,35 +27,25 @@ export const NAMES = ["a", "ab", "b"];
 const ROUNDS = 3;
 const REQUESTS = 45;
 
-export interface Target {
-  readonly resource: string;
-  readonly namespace: string;
-  readonly name: string;
-}
-
 const name = fc.constantFrom(...NAMES);
 const namespace = weighted<string>([3, NAMESPACES[0]], [1, NAMESPACES[1]]);
-const targetOf = (resource: string): Arbitrary<Target> =>
+const targetOf = (resource: string): Arbitrary<ObjectRef> =>
   fc.record({ resource: fc.constant(resource), namespace, name });
-export const lookup = (field: string, target: Target) =>
+export const lookup = (field: string, target: ObjectRef) =>
   `${field}Of/${target.resource}/${target.namespace}/${target.name}`;
 
 function request(verb: string, ...parts: readonly Arbitrary<object>[]): Arbitrary<Command> {
   return fc.tuple(...parts).map((drawn) => Object.assign({ kind: "raw", verb }, ...drawn));
 }
 
-export function anyOf<T>(...choices: readonly (readonly [weight: number, arbitrary: Arbitrary<T>])[]): Arbitrary<T> {
-  return fc.oneof(...choices.map(([weight, arbitrary]) => ({ weight, arbitrary })));
-}
-
 function selectorOf(term: Arbitrary<string>): Arbitrary<string> {
-  return fc.array(term, { minLength: 1, maxLength: 2 }).map((terms) => terms.join(","));
+  return listOf(term, 1, 2).map((terms) => terms.join(","));
 }
 
 const labelTerm = fc
   .tuple(fc.constantFrom(...LABEL_KEYS), some(LABEL_VALUES, 2, 3), fc.constantFrom(1, 2, 10))
   .chain(([key, [one, ...more], bound]) =>
-    anyOf(
+    mixture(
       [4, fc.constantFrom(`${key}=${one}`, `${key}==${one}`, `${key}!=${one}`, ` ${key} != ${one}`)],
       [4, fc.constantFrom(`${key} in (${one},${more})`, `${key} notin (${one}, ${more})`, `${key} in(${more})`)],
       [4, fc.constantFrom(key, `!${key}`)],
@@ -81,7 +72,7 @@ function fieldTerm(resource: string): Arbitrary<string> {
         values.flatMap((value) => ["=", "==", "!=", "!="].map((operator) => `${field}${operator}${value}`)),
       ),
     );
-  return anyOf(
+  return mixture(
     [16, among({ "metadata.name": NAMES, "metadata.namespace": NAMESPACES })],
     [resource === "pods" ? 24 : 1, among(POD_FIELDS)],
     [1, fc.constant("metadata.name")],
@@ -96,13 +87,9 @@ export function selection(resource: string, namespaces: Arbitrary<string>): Arbi
 
 export function reads(resource: string): Arbitrary<Command> {
   const selected = selection(resource, fc.oneof(namespace, fc.constant("")));
-  const version = anyOf(
-    [
-      6,
-      weighted([2, "configmaps"], [1, resource])
-        .chain(targetOf)
-        .map((target) => lookup("version", target)),
-    ],
+  const other = weighted([2, "configmaps"], [1, resource]).chain(targetOf);
+  const version = mixture(
+    [6, other.map((target) => lookup("version", target))],
     [4, fc.constantFrom("", "0")],
     [1, fc.constantFrom("1", "40", "-1", "100000")],
   ).map((resourceVersion) => ({ resourceVersion }));
@@ -117,17 +104,10 @@ export function reads(resource: string): Arbitrary<Command> {
     .map(
       ([drawn, chunkSize]) => ({ kind: "get", labelSelector: "", fieldSelector: "", ...drawn, chunkSize }) as Command,
     );
-  return anyOf(
+  const bounds = someOf({ limit, resourceVersionMatch: fc.constantFrom("Exact", "NotOlderThan") });
+  return mixture(
     [1, request("get", targetOf(resource), version)],
-    [
-      3,
-      request(
-        "list",
-        selected,
-        version,
-        someOf({ limit, resourceVersionMatch: fc.constantFrom("Exact", "NotOlderThan") }),
-      ),
-    ],
+    [3, request("list", selected, version, bounds)],
     [1, paged],
     [4, request("watch", selected, version, watching)],
   );
@@ -137,7 +117,7 @@ export function reads(resource: string): Arbitrary<Command> {
  * Generates the preconditions of a request, which are usually empty. Preconditions that are correct when they are
  * looked up may be out of date when the request arrives.
  */
-function preconditions(target: Target): Arbitrary<object> {
+function preconditions(target: ObjectRef): Arbitrary<object> {
   return weighted<object>(
     [6, {}],
     [2, { resourceVersion: lookup("version", target) }],
@@ -157,19 +137,19 @@ const writing = fc
   .tuple(fc.constantFrom("one", "two", "three"), weighted([2, {}], [1, { fieldValidation: "Strict" }]), dryRun)
   .map(([fieldManager, ...more]) => Object.assign({ fieldManager }, ...more));
 
-function update(target: Target, objects: Arbitrary<ManifestSpec>, more: object = {}): Arbitrary<Command> {
+function update(target: ObjectRef, objects: Arbitrary<ManifestSpec>, more: object = {}): Arbitrary<Command> {
   const body = fc
     .tuple(objects, preconditions(target))
     .map(([object, named]) => ({ object: { ...object, metadata: { ...(object["metadata"] as object), ...named } } }));
   return request("update", fc.constant({ ...target, ...more }), body, writing);
 }
 
-function deletion(target: Target): Arbitrary<Command> {
+function deletion(target: ObjectRef): Arbitrary<Command> {
   const options = preconditions(target).map((named) => ({ options: { preconditions: named } }));
   return request("delete", fc.constant(target), options, dryRun);
 }
 
-function configMap({ namespace, name }: Omit<Target, "resource">, drawn: object): ManifestSpec {
+function configMap({ namespace, name }: Omit<ObjectRef, "resource">, drawn: object): ManifestSpec {
   return manifest("v1", "ConfigMap", namespace, name, drawn);
 }
 
@@ -178,7 +158,7 @@ export const configMapWrites = targetOf("configmaps").chain((target) => {
   const patch = (type: string, body: Arbitrary<unknown>, more: Arbitrary<object> = fc.constant({})) =>
     request("patch", fc.constant({ ...target, type }), fc.record({ patch: body }), writing, more);
   const { name: _, ...collection } = target;
-  return anyOf(
+  return mixture(
     [2, request("create", fc.constant(collection), fc.record({ object }), writing)],
     [3, update(target, object)],
     [2, patch("merge", mergePatch)],
@@ -194,14 +174,12 @@ const POD_SPEC = { terminationGracePeriodSeconds: 1, containers: [{ name: "app",
 
 const podWrites = targetOf("pods").chain((target) => {
   const { name: _, ...collection } = target;
-  const object = fc.tuple(labels, fc.constantFrom("Always", "OnFailure")).map(([drawn, restartPolicy]) =>
-    manifest("v1", "Pod", target.namespace, target.name, {
-      metadata: { labels: drawn },
-      spec: { ...POD_SPEC, restartPolicy },
-    }),
-  );
+  const object = fc
+    .tuple(labels, fc.constantFrom("Always", "OnFailure"))
+    .map(([drawn, restartPolicy]) => ({ metadata: { labels: drawn }, spec: { ...POD_SPEC, restartPolicy } }))
+    .map((content) => manifest("v1", "Pod", target.namespace, target.name, content));
   const relabelled = labelChanges.map((drawn) => ({ patch: { metadata: { labels: drawn } } }));
-  return anyOf(
+  return mixture(
     [4, request("create", fc.constant(collection), fc.record({ object }))],
     [3, request("patch", fc.constant(target), relabelled)],
     [1, deletion(target)],
@@ -231,7 +209,7 @@ function others(): Arbitrary<Command> {
     .nat(3)
     .map((replicas) => manifest("autoscaling/v1", "Scale", IDLE.namespace, IDLE.name, { spec: { replicas } }));
   const type = fc.constantFrom("merge", "strategic", "apply");
-  return anyOf(
+  return mixture(
     [1, request("get", ofScale, fc.record({ resourceVersion: fc.constantFrom("", "0") }))],
     [1, update(target, scale, { subresource: "scale" })],
     [1, request("patch", ofScale, fc.record({ type, patch: scale, force: fc.constant(true) }), writing)],
@@ -239,7 +217,7 @@ function others(): Arbitrary<Command> {
   );
 }
 
-const anyRequest = anyOf(
+const anyRequest = mixture(
   [14, configMapWrites],
   [5, reads("configmaps")],
   [2, podWrites],
@@ -255,7 +233,7 @@ export const watchCache = fc.record({
 });
 
 export function verbs(context: FeatureContext): Arbitrary<ClusterPart> {
-  const requests = fc.array(fc.tuple(anyRequest, session), { minLength: REQUESTS, maxLength: REQUESTS });
+  const requests = listOf(fc.tuple(anyRequest, session), REQUESTS);
   const round = episodeStart(context, 2000).chain((atMs) =>
     fc.tuple(requests, fc.constantFrom(1, 10, 40), faultsOf(context, atMs - 1)).map(([drawn, gapMs, faults]) => ({
       faults,
@@ -265,12 +243,9 @@ export function verbs(context: FeatureContext): Arbitrary<ClusterPart> {
   const first = NAMESPACES.flatMap((namespace) =>
     NAMES.map((name) => labels.map((drawn) => configMap({ namespace, name }, { metadata: { labels: drawn } }))),
   );
-  return fc
-    .tuple(fc.tuple(...first), fc.array(round, { minLength: ROUNDS, maxLength: ROUNDS }), watchCache)
-    .map(([maps, rounds, apiServer]) => ({
-      objects: [...NAMESPACES.map((one) => manifest("v1", "Namespace", "", one)), ...maps, DEPLOYMENT, budget(1)],
-      system: { config: { apiServer } },
-      workload: rounds.flatMap(({ workload }) => workload),
-      faults: rounds.flatMap(({ faults }) => faults),
-    }));
+  return fc.tuple(fc.tuple(...first), listOf(round, ROUNDS), watchCache).map(([maps, rounds, apiServer]) => ({
+    ...joinParts(rounds),
+    objects: [...NAMESPACES.map((one) => namespaceManifest(one)), ...maps, DEPLOYMENT, budget(1)],
+    system: { config: { apiServer } },
+  }));
 }

@@ -1,12 +1,14 @@
 import { merged, weighted } from "../../../../../engine/generators/arbitrary.ts";
-import { type Arbitrary, fc } from "../../../../../engine/harness/suite/fast-check.ts";
+import { fc } from "../../../../../engine/harness/suite/fast-check.ts";
 import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
 import type { WorkloadPlan } from "../../../../cluster/scenario/workload-plan.ts";
-import { kubectl, objectRef } from "../../episode.ts";
+import { listOf, mixture } from "../../draws.ts";
+import { objectRef } from "../../episode.ts";
 import { IMAGES, resourceOf } from "../../workloads.ts";
 import { withTimeouts } from "../batch/disturbances.ts";
 import { controllerSettings, type FeatureContext, type FeatureTable } from "../feature.ts";
-import { inTurn, SETTLE, type Step } from "./steps.ts";
+import { applying, deleting, patching } from "../lifecycle/actions.ts";
+import { inTurn, SETTLE } from "./steps.ts";
 
 const seconds = (min: number, max: number) => fc.integer({ min, max });
 const micros = (min: number, max: number) => seconds(min, max).map((drawn) => drawn * 1_000_000);
@@ -27,36 +29,30 @@ function loadOf([cpu, memory]: readonly [number, number]) {
   return { annotations: { "load.seatrial/cpu": `${cpu}m`, "load.seatrial/memory": `${memory}Mi` } };
 }
 
-const load = fc.oneof({ weight: 2, arbitrary: usualLoad }, { weight: 1, arbitrary: extremeLoad }).map(loadOf);
+const load = mixture([2, usualLoad], [1, extremeLoad]).map(loadOf);
 
 const utilization = fc.record({ type: fc.constant("Utilization"), averageUtilization: fc.constantFrom(60, 100, 150) });
 const average = (averageValue: string) => fc.constant({ type: "AverageValue", averageValue });
 
-const source = fc.oneof(
-  {
-    weight: 3,
-    arbitrary: fc.record({ name: fc.constant("cpu"), target: fc.oneof(utilization, utilization, average("100m")) }),
-  },
-  { weight: 1, arbitrary: fc.record({ name: fc.constant("memory"), target: fc.oneof(utilization, average("64Mi")) }) },
+const source = mixture(
+  [3, fc.record({ name: fc.constant("cpu"), target: fc.oneof(utilization, utilization, average("100m")) })],
+  [1, fc.record({ name: fc.constant("memory"), target: fc.oneof(utilization, average("64Mi")) })],
 );
 
 /** The source of a custom metric. No metrics adapter serves it, so the autoscaler treats it as invalid. */
 const CUSTOM = { metric: { name: "requests" }, target: { type: "AverageValue", averageValue: "10" } };
 
-const metric = fc.oneof(
-  { weight: 6, arbitrary: source.map((resource) => ({ type: "Resource", resource })) },
-  {
-    weight: 2,
-    arbitrary: source.map((one) => ({ type: "ContainerResource", containerResource: { ...one, container: "main" } })),
-  },
-  {
-    weight: 1,
-    arbitrary: fc.constantFrom<object[]>(
+const metric = mixture(
+  [6, source.map((resource) => ({ type: "Resource", resource }))],
+  [2, source.map((one) => ({ type: "ContainerResource", containerResource: { ...one, container: "main" } }))],
+  [
+    1,
+    fc.constantFrom<object[]>(
       { type: "Pods", pods: CUSTOM },
       { type: "External", external: CUSTOM },
       { type: "Object", object: { ...CUSTOM, describedObject: { apiVersion: "v1", kind: "Service", name: "web" } } },
     ),
-  },
+  ],
 );
 
 const policy = fc.oneof(
@@ -68,7 +64,7 @@ const rules = fc.record(
   {
     stabilizationWindowSeconds: seconds(0, 8),
     selectPolicy: weighted([3, "Max"], [3, "Min"], [1, "Disabled"]),
-    policies: fc.array(policy, { minLength: 1, maxLength: 2 }),
+    policies: listOf(policy, 1, 2),
     tolerance: fc.constantFrom("0.02", "0.2"),
   },
   { requiredKeys: [] },
@@ -76,7 +72,7 @@ const rules = fc.record(
 
 const limits = fc.record({ minReplicas: fc.constantFrom(1, 1, 2), maxReplicas: fc.integer({ min: 2, max: 6 }) });
 
-const metrics = fc.array(metric, { maxLength: 2 });
+const metrics = listOf(metric, 0, 2);
 const behavior = fc.record({ scaleUp: rules, scaleDown: rules }, { requiredKeys: [] });
 
 /**
@@ -100,35 +96,28 @@ const settings = fc.record({
 export const slowRules = fc.record({
   stabilizationWindowSeconds: fc.constant(0),
   selectPolicy: fc.constantFrom("Max", "Min"),
-  policies: fc.array(
+  policies: listOf(
     fc.oneof(
       fc.record({ type: fc.constant("Pods"), value: fc.constantFrom(1, 1, 2), periodSeconds: seconds(3, 12) }),
       fc.record({ type: fc.constant("Percent"), value: fc.constantFrom(10, 34, 50), periodSeconds: seconds(3, 12) }),
     ),
-    { minLength: 1, maxLength: 2 },
+    1,
+    2,
   ),
 });
+
+export const SIDECAR = {
+  name: "proxy",
+  image: IMAGES.v1,
+  restartPolicy: "Always",
+  resources: { requests: { cpu: "50m", memory: "32Mi" } },
+};
 
 /**
  * Generates the pod's additional resource requests. A sidecar counts towards the requests of its pod, but not towards
  * those of the main container.
  */
-const requests = weighted<ManifestSpec>(
-  [4, {}],
-  [
-    1,
-    {
-      initContainers: [
-        {
-          name: "proxy",
-          image: IMAGES.v1,
-          restartPolicy: "Always",
-          resources: { requests: { cpu: "50m", memory: "32Mi" } },
-        },
-      ],
-    },
-  ],
-);
+const requests = weighted<ManifestSpec>([4, {}], [1, { initContainers: [SIDECAR] }]);
 
 function autoscalerOf({ kind, name, namespace }: WorkloadPlan, metadata: object | null, spec: object) {
   return {
@@ -143,31 +132,20 @@ function refOf({ namespace, name }: WorkloadPlan) {
   return objectRef("horizontalpodautoscalers", namespace, name);
 }
 
-function patching(plan: WorkloadPlan, patches: Arbitrary<ManifestSpec>): Arbitrary<Step> {
-  return patches.map((patch) => (atMs, session) => kubectl.patch(atMs, session, refOf(plan), patch));
-}
-
 /**
  * Generates an autoscaler with arbitrary metrics and behavior, while the load and its replica limits change. For a
  * while, the target may have two autoscalers.
  */
 function changingLoad(plan: WorkloadPlan, context: FeatureContext) {
-  const change = patching(
-    plan,
-    fc.oneof(
-      { weight: 4, arbitrary: fc.record({ metadata: load }) },
-      { weight: 1, arbitrary: fc.record({ spec: limits }) },
-    ),
-  );
+  const patch = mixture([4, fc.record({ metadata: load })], [1, fc.record({ spec: limits })]);
+  const change = patch.map((one) => patching(refOf(plan), one));
   const rival = { ...refOf(plan), name: `rival-of-${plan.name}` };
-  const create: Step = (atMs, session) =>
-    kubectl.apply(atMs, session, [autoscalerOf(plan, { name: rival.name }, { maxReplicas: 6 })]);
-  const remove: Step = (atMs, session) => kubectl.delete(atMs, session, rival);
+  const create = applying(autoscalerOf(plan, { name: rival.name }, { maxReplicas: 6 }));
   return {
     autoscaler: fc.tuple(fc.option(load), autoscalerSpec).map(([load, spec]) => autoscalerOf(plan, load, spec)),
-    steps: fc.oneof(
-      { weight: 4, arbitrary: inTurn(context, change, SETTLE, change, SETTLE, change) },
-      { weight: 1, arbitrary: inTurn(context, fc.constant(create), SETTLE, change, SETTLE, fc.constant(remove)) },
+    steps: mixture(
+      [4, inTurn(context, change, SETTLE, change, SETTLE, change)],
+      [1, inTurn(context, fc.constant(create), SETTLE, change, SETTLE, fc.constant(deleting(rival)))],
     ),
   };
 }
@@ -184,7 +162,7 @@ function limitedRate(plan: WorkloadPlan, context: FeatureContext) {
     autoscaler: fc
       .record({ scaleUp: slowRules, scaleDown: slowRules })
       .map((behavior) => autoscalerOf(plan, first, { maxReplicas: 6, behavior })),
-    steps: inTurn(context, SETTLE, patching(plan, fc.constant({ metadata: second }))),
+    steps: inTurn(context, SETTLE, fc.constant(patching(refOf(plan), { metadata: second }))),
   };
 }
 

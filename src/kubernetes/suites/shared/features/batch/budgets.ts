@@ -4,11 +4,20 @@ import { type Arbitrary, fc } from "../../../../../engine/harness/suite/fast-che
 import type { ClusterOperation } from "../../../../cluster/scenario/operations.ts";
 import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
 import { WORKLOAD_KINDS, type WorkloadKind, type WorkloadPlan } from "../../../../cluster/scenario/workload-plan.ts";
-import { anyNode, anyOf, type ClusterEpisode, episodeStart, kubectl, objectRef, session } from "../../episode.ts";
+import { listOf, mixture } from "../../draws.ts";
+import {
+  anyNode,
+  anyOf,
+  type ClusterEpisode,
+  episodeStart,
+  firstPodOf,
+  kubectl,
+  objectRef,
+  session,
+} from "../../episode.ts";
 import { delayedWatchEvents } from "../../episodes/watch-delays.ts";
 import { IMAGES } from "../../workloads.ts";
 import { controllerSettings, type FeatureContext, type FeatureTable } from "../feature.ts";
-import { upTo } from "./changes.ts";
 import { heldRequests } from "./disturbances.ts";
 
 const amount = fc.constantFrom<(number | string)[]>(0, 1, 1, 2, 3, "0%", "25%", "34%", "50%", "67%", "75%", "100%");
@@ -17,10 +26,10 @@ const amount = fc.constantFrom<(number | string)[]>(0, 1, 1, 2, 3, "0%", "25%", 
  * Generates the limit of a disruption budget. The other of `minAvailable` and `maxUnavailable` is null, so that a patch
  * with this value removes it.
  */
-export const limit: Arbitrary<ManifestSpec> = fc.oneof(
-  { weight: 6, arbitrary: amount.map((minAvailable) => ({ minAvailable, maxUnavailable: null })) },
-  { weight: 6, arbitrary: amount.map((maxUnavailable) => ({ minAvailable: null, maxUnavailable })) },
-  { weight: 1, arbitrary: fc.constant({ minAvailable: null, maxUnavailable: null }) },
+export const limit: Arbitrary<ManifestSpec> = mixture(
+  [6, amount.map((minAvailable) => ({ minAvailable, maxUnavailable: null }))],
+  [6, amount.map((maxUnavailable) => ({ minAvailable: null, maxUnavailable }))],
+  [1, fc.constant({ minAvailable: null, maxUnavailable: null })],
 );
 
 const unhealthyPolicy = fc.constantFrom(null, "IfHealthyBudget", "AlwaysAllow");
@@ -77,7 +86,6 @@ export const BUDGET_FEATURES: FeatureTable = {
     weight: 2,
     groups: ["budget", "image"],
     forWorkload(plan, context) {
-      const pod = objectRef("pods", plan.namespace, `${plan.name}-*`);
       return fc.tuple(limit, unhealthyPolicy, drains(context)).map(([limit, policy, drains]) => {
         const spec = { ...limit, unhealthyPodEvictionPolicy: policy };
         const { atMs, session } = drains[0]!;
@@ -86,7 +94,7 @@ export const BUDGET_FEATURES: FeatureTable = {
         return {
           container: { image: IMAGES.slow, ...(!plan.readinessProbe && { readinessProbe: READINESS_PROBE }) },
           objects: plan.budget === null ? [budgetOf(plan, { ...spec, selector: selectorOf([plan]) })] : [],
-          workload: [...change, kubectl.delete(beforeMs, session, pod), ...drains],
+          workload: [...change, kubectl.delete(beforeMs, session, firstPodOf(plan)), ...drains],
         };
       });
     },
@@ -127,23 +135,10 @@ export const BUDGET_FEATURES: FeatureTable = {
   },
 };
 
-function announcement(atMs: number, session: number, { name, namespace }: WorkloadPlan): ClusterOperation {
-  const condition = {
-    type: "DisruptionTarget",
-    status: "True",
-    reason: "Rebalancing",
-    lastTransitionTime: timeOf(atMs * 1000),
-  };
-  const pod = objectRef("pods", namespace, `${name}-*`);
-  return {
-    kind: "patch",
-    atMs,
-    session,
-    ...pod,
-    type: "strategic",
-    subresource: "status",
-    patch: { status: { conditions: [condition] } },
-  };
+function announcement(atMs: number, session: number, plan: WorkloadPlan): ClusterOperation {
+  const lastTransitionTime = timeOf(atMs * 1000);
+  const condition = { type: "DisruptionTarget", status: "True", reason: "Rebalancing", lastTransitionTime };
+  return kubectl.patchStatus(atMs, session, firstPodOf(plan), { conditions: [condition] });
 }
 
 function selectorOf(plans: readonly WorkloadPlan[]): ManifestSpec {
@@ -170,7 +165,7 @@ function drain(atMs: number, session: number, node: string): readonly ClusterOpe
 function drains(context: FeatureContext, fromMs?: number, countMin = 1): Arbitrary<readonly ClusterOperation[]> {
   const one = fc.tuple(fc.constantFrom(0, 0, 1500), session, anyNode(context));
   return fc
-    .tuple(episodeStart(context, 5000, fromMs), upTo(2, one, countMin))
+    .tuple(episodeStart(context, 5000, fromMs), listOf(one, countMin, 2))
     .map(([atMs, drawn]) => drawn.flatMap(([afterMs, session, node]) => drain(atMs + afterMs, session, node)));
 }
 
@@ -223,17 +218,12 @@ function abandonedByApiServer(context: FeatureContext) {
   }));
 }
 
+const MAINTENANCE = { key: "example.com/maintenance", value: "", effect: "NoExecute" } as const;
+
 function abandonedByManager(context: FeatureContext) {
   const on = onSend("managerLeader", "apiCall delete pods", 1, "before");
   return fc.tuple(episodeStart(context), session, anyNode(context)).map(([atMs, session, node]) => {
-    const taint = {
-      kind: "taint",
-      session,
-      node,
-      key: "example.com/maintenance",
-      value: "",
-      effect: "NoExecute",
-    } as const;
+    const taint = { kind: "taint", session, node, ...MAINTENANCE } as const;
     return {
       workload: [
         { ...taint, atMs, remove: false },

@@ -5,10 +5,11 @@ import { fc } from "../../../../../engine/harness/suite/fast-check.ts";
 import type { Fault } from "../../../../../engine/simulator/faults.ts";
 import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
 import type { WorkloadPlan } from "../../../../cluster/scenario/workload-plan.ts";
-import { kubectl, objectRef, session, workloadRef } from "../../episode.ts";
-import { IMAGES } from "../../workloads.ts";
-import type { FeatureContext, FeatureTable } from "../feature.ts";
-import { specChanges, suspensions, upTo, whileJobsRun } from "./changes.ts";
+import { listOf } from "../../draws.ts";
+import { kubectl, session, workloadRef } from "../../episode.ts";
+import { IMAGES, manifest } from "../../workloads.ts";
+import { type FeatureContext, type FeatureTable, setting } from "../feature.ts";
+import { jobRef, specChanges, suspensions, whileJobsRun } from "./changes.ts";
 import { anyRule, atRule, heldRequests, lateEvents } from "./disturbances.ts";
 
 const CRON_JOBS = ["CronJob"] as const;
@@ -46,15 +47,11 @@ export const CRON_JOB_FEATURES: FeatureTable = {
   concurrencyPolicy: {
     kinds: CRON_JOBS,
     weight: 2,
-    forWorkload: () =>
-      fc
-        .constantFrom("Allow", "Forbid", "Replace", "Replace")
-        .map((concurrencyPolicy) => ({ spec: { concurrencyPolicy } })),
+    forWorkload: () => setting("spec", "concurrencyPolicy", "Allow", "Forbid", "Replace", "Replace"),
   },
   startingDeadline: {
     kinds: CRON_JOBS,
-    forWorkload: () =>
-      fc.constantFrom(0, 3, 7, 8, 12, 20).map((startingDeadlineSeconds) => ({ spec: { startingDeadlineSeconds } })),
+    forWorkload: () => setting("spec", "startingDeadlineSeconds", 0, 3, 7, 8, 12, 20),
   },
   historyLimits: {
     kinds: CRON_JOBS,
@@ -66,8 +63,8 @@ export const CRON_JOB_FEATURES: FeatureTable = {
     kinds: CRON_JOBS,
     weight: 3,
     forWorkload(plan, context) {
-      const step = fc.record({ limits: upTo(1, historyLimits), succeeds: weighted([2, true], [1, false]) });
-      return fc.tuple(whileJobsRun(context), session, upTo(5, step, 3)).map(([fromMs, session, steps]) => {
+      const step = fc.record({ limits: listOf(historyLimits, 0, 1), succeeds: weighted([2, true], [1, false]) });
+      return fc.tuple(whileJobsRun(context), session, listOf(step, 3, 5)).map(([fromMs, session, steps]) => {
         const timeOf = (i: number) => Math.min(fromMs + i * 1100, context.chaosMs);
         const limit = (i: number, spec: ManifestSpec) => kubectl.patch(timeOf(i), session, workloadRef(plan), { spec });
         const runs = steps.flatMap(({ limits, succeeds }, i) => [
@@ -102,20 +99,14 @@ export const CRON_JOB_FEATURES: FeatureTable = {
   cronJobsDeleted: {
     kinds: CRON_JOBS,
     weight: 1.5,
-    forWorkload({ name, namespace }, context) {
-      const atStatus = fc.integer({ min: 1, max: 6 }).map(
-        (nth) =>
-          ({
-            atMs: 0,
-            on: { effect: "send", detail: "apiCall update cronjobs/status", nth, edge: "after" },
-          }) as const,
-      );
+    forWorkload(plan, context) {
+      const point = { effect: "send", detail: "apiCall update cronjobs/status" } as const;
+      const atStatus = fc
+        .integer({ min: 1, max: 6 })
+        .map((nth): Trigger => ({ atMs: 0, on: { ...point, nth, edge: "after" } }));
       const start = fc.oneof(atStatus, atStatus, fc.record({ atMs: whileJobsRun(context) }));
-      return fc.tuple(upTo(3, start, 1), session).map(([starts, session]) => ({
-        workload: starts.map((start) => ({
-          ...kubectl.delete(0, session, objectRef("jobs", namespace, `${name}-*`)),
-          ...start,
-        })),
+      return fc.tuple(listOf(start, 1, 3), session).map(([starts, session]) => ({
+        workload: starts.map((start) => kubectl.delete(0, session, jobRef(plan), start)),
       }));
     },
   },
@@ -131,12 +122,10 @@ export const CRON_JOB_FEATURES: FeatureTable = {
   },
   cronEventsLate: {
     kinds: CRON_JOBS,
-    forWorkload: (_plan, context) =>
-      lateEvents(context, anyRule(note.created, note.created, note.historyTrimmed), "jobs", "cronjobs").map(
-        (faults) => ({
-          faults,
-        }),
-      ),
+    forWorkload(_plan, context) {
+      const start = anyRule(note.created, note.created, note.historyTrimmed);
+      return lateEvents(context, start, "jobs", "cronjobs").map((faults) => ({ faults }));
+    },
   },
   // A minute passes as soon as a Job starts, so that the next run is due beside it. That comes late, because the jump
   // ends the deadlines and backoffs of all Jobs. A policy that forbids the run may then change.
@@ -154,10 +143,7 @@ export const CRON_JOB_FEATURES: FeatureTable = {
           spec: { schedule: "@every 12s", concurrencyPolicy, startingDeadlineSeconds: null },
           faults: clockJumps(context, atRule(note.created, 1, Math.min(12_000, context.chaosMs)), 60_000),
           workload: [
-            {
-              ...kubectl.patch(0, session, workloadRef(plan), { spec: { concurrencyPolicy: next } }),
-              ...atRule(note.forbidden),
-            },
+            kubectl.patch(0, session, workloadRef(plan), { spec: { concurrencyPolicy: next } }, atRule(note.forbidden)),
           ],
         })),
   },
@@ -169,7 +155,7 @@ export const CRON_JOB_FEATURES: FeatureTable = {
       if (!plans.some(({ kind }) => kind === "CronJob")) return null;
       const atMs = fc.integer({ min: Math.ceil(chaosMs / 2), max: chaosMs });
       const jump = fc.tuple(atMs, fc.constantFrom(60_000, 150_000, 900_000));
-      return upTo(2, jump, 1).map((jumps) => ({
+      return listOf(jump, 1, 2).map((jumps) => ({
         faults: jumps.flatMap(([atMs, byMs]) => clockJumps(context, { atMs }, byMs)),
       }));
     },
@@ -185,10 +171,6 @@ function manualRun({ name, namespace }: WorkloadPlan, number: number, succeeds: 
   const uid = `uidOf/cronjobs/${namespace}/${name}`;
   const ownerReferences = [{ apiVersion: "batch/v1", kind: "CronJob", name, uid, controller: true }];
   const template = { spec: { restartPolicy: "Never", containers: [{ name: "main", image: IMAGES.job }] } };
-  return {
-    apiVersion: "batch/v1",
-    kind: "Job",
-    metadata: { name: `${name}-manual-${number}`, namespace, ownerReferences },
-    spec: { ...(succeeds ? { completions: 0 } : { activeDeadlineSeconds: 0 }), template },
-  };
+  const spec = { ...(succeeds ? { completions: 0 } : { activeDeadlineSeconds: 0 }), template };
+  return manifest("batch/v1", "Job", namespace, `${name}-manual-${number}`, { metadata: { ownerReferences }, spec });
 }

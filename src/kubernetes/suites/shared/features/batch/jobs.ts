@@ -4,11 +4,12 @@ import { mostly, weighted } from "../../../../../engine/generators/arbitrary.ts"
 import { type Arbitrary, fc } from "../../../../../engine/harness/suite/fast-check.ts";
 import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
 import type { WorkloadPlan } from "../../../../cluster/scenario/workload-plan.ts";
-import { episodeStart, kubectl, objectRef, session, workloadRef } from "../../episode.ts";
+import { listOf } from "../../draws.ts";
+import { episodeStart, firstPodOf, kubectl, objectRef, session, workloadRef } from "../../episode.ts";
 import { delayedWatchEvents } from "../../episodes/watch-delays.ts";
-import { IMAGES, manifestsOf } from "../../workloads.ts";
-import { controllerSettings, type FeatureContext, type FeatureTable } from "../feature.ts";
-import { jobRef, pauseMs, specChanges, suspensions, upTo, whileJobsRun } from "./changes.ts";
+import { IMAGES, manifest, manifestsOf } from "../../workloads.ts";
+import { controllerSettings, type FeatureContext, type FeatureTable, setting } from "../feature.ts";
+import { jobRef, pauseMs, specChanges, suspensions, whileJobsRun } from "./changes.ts";
 import { anyRule, withTimeouts } from "./disturbances.ts";
 import { JOB_FAULT_FEATURES } from "./job-faults.ts";
 
@@ -47,13 +48,10 @@ export const JOB_FEATURES: FeatureTable = {
   finishedPodsDeleted: {
     kinds: JOBS,
     weight: 1.5,
-    forWorkload: ({ name, namespace, kind }) =>
-      fc.tuple(upTo(4, anyRule(note.finalizerRemoved, note.folded), 2), session).map(([starts, session]) => ({
-        job: kind === "Job" ? { completions: 2, parallelism: 1 } : {},
-        workload: starts.map((start) => ({
-          ...kubectl.delete(0, session, objectRef("pods", namespace, `${name}-*`)),
-          ...start,
-        })),
+    forWorkload: (plan) =>
+      fc.tuple(listOf(anyRule(note.finalizerRemoved, note.folded), 2, 4), session).map(([starts, session]) => ({
+        job: plan.kind === "Job" ? { completions: 2, parallelism: 1 } : {},
+        workload: starts.map((start) => kubectl.delete(0, session, firstPodOf(plan), start)),
       })),
   },
   jobPrograms: {
@@ -81,37 +79,30 @@ export const JOB_FEATURES: FeatureTable = {
     kinds: JOBS,
     weight: 3,
     groups: ["image"],
-    forWorkload: (plan, context) =>
-      fc
-        .tuple(
-          slowProgram,
-          podDeletions(plan, context, plan.kind === "Job" ? int(3500, 6500) : int(7000, 16_000)),
-          mostly(true),
-        )
-        .map(([program, workload, waits]) => ({
-          container: { image: program.image },
-          pod: { terminationGracePeriodSeconds: 3 },
-          job: { completions: 2, parallelism: 2, ...(waits && { podReplacementPolicy: "Failed" }) },
-          system: { images: [program], ...VISIBLE_BACKOFF },
-          workload,
-        })),
+    forWorkload(plan, context) {
+      const deletions = podDeletions(plan, context, plan.kind === "Job" ? int(3500, 6500) : int(7000, 16_000));
+      return fc.tuple(slowProgram, deletions, mostly(true)).map(([program, workload, waits]) => ({
+        container: { image: program.image },
+        pod: { terminationGracePeriodSeconds: 3 },
+        job: { completions: 2, parallelism: 2, ...(waits && { podReplacementPolicy: "Failed" }) },
+        system: { images: [program], ...VISIBLE_BACKOFF },
+        workload,
+      }));
+    },
   },
   backoffLimit: {
     kinds: JOBS,
     weight: 0.8,
-    forWorkload: (plan, context) =>
-      withChanges(
-        plan,
-        context,
-        fc.record({ backoffLimit: int(0, 3) }),
-        upTo(1, fc.record({ backoffLimit: int(0, 3) })),
-      ),
+    forWorkload(plan, context) {
+      const limit = fc.record({ backoffLimit: int(0, 3) });
+      return withChanges(plan, context, limit, listOf(limit, 0, 1));
+    },
   },
   jobDeadline: {
     kinds: JOBS,
     forWorkload(plan, context) {
       const deadline = fc.record({ activeDeadlineSeconds: fc.constantFrom(0, 1, 2, 3, 4, 5, 7, 10, 15) });
-      return withChanges(plan, context, deadline, upTo(1, deadline));
+      return withChanges(plan, context, deadline, listOf(deadline, 0, 1));
     },
   },
   // Nothing happens to its pods, so only the deadline can wake the controller.
@@ -138,7 +129,7 @@ export const JOB_FEATURES: FeatureTable = {
     weight: 1.3,
     forWorkload(plan, context) {
       const parallelism = fc.record({ parallelism: fc.constantFrom(0, 1, 1, 2, 3, 4, 5) });
-      return withChanges(plan, context, fc.record({ parallelism: int(1, 5) }), upTo(3, parallelism, 1));
+      return withChanges(plan, context, fc.record({ parallelism: int(1, 5) }), listOf(parallelism, 1, 3));
     },
   },
   jobShrinks: {
@@ -165,7 +156,7 @@ export const JOB_FEATURES: FeatureTable = {
     groups: ["completions"],
     forWorkload(plan, context) {
       const resized = int(0, 5).map((count) => ({ completions: count, parallelism: count }));
-      return withChanges(plan, context, indexedSpec, upTo(2, resized));
+      return withChanges(plan, context, indexedSpec, listOf(resized, 0, 2));
     },
   },
   indexLimits: {
@@ -201,14 +192,13 @@ export const JOB_FEATURES: FeatureTable = {
     weight: 1.2,
     forWorkload(plan, context) {
       const ttl = fc.record({ ttlSecondsAfterFinished: fc.constantFrom(0, 1, 3, 6, 10) });
-      return withChanges(plan, context, ttl, upTo(2, ttl));
+      return withChanges(plan, context, ttl, listOf(ttl, 0, 2));
     },
   },
   managedBy: {
     kinds: JOBS,
     weight: 0.25,
-    forWorkload: () =>
-      fc.constantFrom(JOB_CONTROLLER_NAME, "example.com/queue").map((managedBy) => ({ job: { managedBy } })),
+    forWorkload: () => setting("job", "managedBy", JOB_CONTROLLER_NAME, "example.com/queue"),
   },
   manualSelector: {
     kinds: ["Job"],
@@ -313,7 +303,7 @@ function interruptedIndex(plan: WorkloadPlan, context: FeatureContext) {
 /** Deletes any pod of the Job, and then perhaps others, or those of certain indexes. */
 function podDeletions({ name, namespace }: WorkloadPlan, { chaosMs }: FeatureContext, startMs: Arbitrary<number>) {
   return fc
-    .tuple(startMs, pauseMs, session, upTo(3, fc.constantFrom("", "", "0-", "1-")))
+    .tuple(startMs, pauseMs, session, listOf(fc.constantFrom("", "", "0-", "1-"), 0, 3))
     .map(([fromMs, everyMs, session, indexes]) =>
       ["", ...indexes].map((index, i) => {
         const atMs = Math.min(fromMs + i * everyMs, chaosMs);
@@ -329,7 +319,6 @@ function podDeletions({ name, namespace }: WorkloadPlan, { chaosMs }: FeatureCon
  */
 function deletedBeforeItsSync(original: WorkloadPlan, context: FeatureContext) {
   const plan = { ...original, name: `brief-${original.name}` };
-  const pod = objectRef("pods", plan.namespace, `${plan.name}-*`);
   const propagation = fc.constantFrom("Background", "Background", "Background", "Foreground", "Orphan");
   return fc
     .tuple(episodeStart(context), int(1100, 2500), int(100, 900), propagation, session, mostly(true))
@@ -337,8 +326,8 @@ function deletedBeforeItsSync(original: WorkloadPlan, context: FeatureContext) {
       faults: isLate ? delayedWatchEvents(context.cast, "jobs", { atMs: atMs + podMs }, 3500) : [],
       workload: [
         kubectl.apply(atMs, session, manifestsOf(plan)),
-        kubectl.delete(atMs + podMs, session, pod),
-        { ...kubectl.delete(atMs + podMs + jobMs, session, workloadRef(plan)), propagation },
+        kubectl.delete(atMs + podMs, session, firstPodOf(plan)),
+        kubectl.delete(atMs + podMs + jobMs, session, workloadRef(plan), { propagation }),
       ],
     }));
 }
@@ -349,16 +338,11 @@ function deletedBeforeItsSync(original: WorkloadPlan, context: FeatureContext) {
  */
 function podsRefused({ name, namespace }: WorkloadPlan, context: FeatureContext) {
   const quota = objectRef("resourcequotas", namespace, `pods-of-${name}`);
+  const quotaOf = (pods: string) =>
+    manifest("v1", "ResourceQuota", namespace, quota.name, { spec: { hard: { pods }, scopes: ["Terminating"] } });
   return fc.tuple(int(0, 2), whileJobsRun(context), session).map(([pods, atMs, session]) => ({
     pod: { activeDeadlineSeconds: 3000 },
-    objects: [
-      {
-        apiVersion: "v1",
-        kind: "ResourceQuota",
-        metadata: { name: quota.name, namespace },
-        spec: { hard: { pods: `${pods}` }, scopes: ["Terminating"] },
-      },
-    ],
+    objects: [quotaOf(`${pods}`)],
     workload: [kubectl.delete(atMs, session, quota)],
   }));
 }
@@ -378,7 +362,7 @@ const successRule = fc.constantFrom<ManifestSpec[]>(
 
 /** Generates the fields of an Indexed Job, which may have a success policy. */
 export const indexedSpec: Arbitrary<ManifestSpec> = fc
-  .tuple(int(1, 5), int(1, 4), fc.option(upTo(2, successRule, 1), { freq: 2 }))
+  .tuple(int(1, 5), int(1, 4), fc.option(listOf(successRule, 1, 2), { freq: 2 }))
   .map(([completions, parallelism, rules]) => ({
     completionMode: "Indexed",
     completions,
@@ -408,7 +392,7 @@ const failureCause = fc.constantFrom<ManifestSpec[]>(
 export function failurePolicy(...moreActions: string[]): Arbitrary<ManifestSpec> {
   const action = fc.constantFrom("Ignore", "Count", "FailJob", ...moreActions);
   const rule = fc.tuple(action, failureCause).map(([action, cause]) => ({ action, ...cause }));
-  return upTo(3, rule, 1).map((rules) => ({
+  return listOf(rule, 1, 3).map((rules) => ({
     podFailurePolicy: { rules },
     ...(rules.some(({ action }) => action === "Ignore") && LAST_RESORT),
   }));
@@ -416,16 +400,14 @@ export function failurePolicy(...moreActions: string[]): Arbitrary<ManifestSpec>
 
 /** With a selector of its own, a Job releases pods that lose a label, and adopts those of its predecessor. */
 function manualSelector(plan: WorkloadPlan, context: FeatureContext) {
-  const { name, namespace } = plan;
-  const labels = { "example.com/job": name };
+  const labels = { "example.com/job": plan.name };
   const patch = { job: { manualSelector: true, selector: { matchLabels: labels } }, podMetadata: { labels } };
-  const pod = objectRef("pods", namespace, `${name}-*`);
   return fc.tuple(whileJobsRun(context), session, fc.boolean()).map(([atMs, session, releases]) => ({
     ...patch,
     workload: releases
-      ? [kubectl.label(atMs, session, pod, { "example.com/job": "none" })]
+      ? [kubectl.label(atMs, session, firstPodOf(plan), { "example.com/job": "none" })]
       : [
-          { ...kubectl.delete(atMs, session, workloadRef(plan), { wait: true }), propagation: "Orphan" as const },
+          kubectl.delete(atMs, session, workloadRef(plan), { wait: true, propagation: "Orphan" }),
           kubectl.apply(atMs, session, manifestsOf({ ...plan, patches: [patch] })),
         ],
   }));

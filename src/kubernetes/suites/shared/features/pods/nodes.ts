@@ -4,11 +4,12 @@ import { weighted } from "../../../../../engine/generators/arbitrary.ts";
 import { type Arbitrary, fc } from "../../../../../engine/harness/suite/fast-check.ts";
 import type { ClusterOperation } from "../../../../cluster/scenario/operations.ts";
 import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
+import { listOf, someOf } from "../../draws.ts";
 import { anyNode, anyWorkload, episodeStart, kubectl, session, workloadRef } from "../../episode.ts";
 import { nodeRestarts } from "../../episodes/node-restarts.ts";
 import { barePods, boundPod, overcommittedNode, PRIORITY, shapeOf } from "../../episodes/pods.ts";
-import { killingProbe, NO_SHELL_IMAGE, RARE_IMAGES, readinessProbe, someOf } from "../../pods/parts.ts";
-import { IMAGES } from "../../workloads.ts";
+import { killingProbe, NO_SHELL_IMAGE, RARE_IMAGES, readinessProbe } from "../../pods/parts.ts";
+import { IMAGES, manifest } from "../../workloads.ts";
 import type { ClusterPart, FeatureContext, FeatureTable } from "../feature.ts";
 
 const MI = 1024 * 1024;
@@ -22,12 +23,8 @@ export const NODE_FEATURES: FeatureTable = {
     weight: 2.5,
     forCluster(context) {
       const images = [...RARE_IMAGES, NO_SHELL_IMAGE];
-      const episode = barePods(
-        context,
-        images.map(({ image }) => image),
-        "bare",
-      );
-      return episode.map((drawn) => ({ ...drawn, system: { images } }));
+      const names = images.map(({ image }) => image);
+      return barePods(context, names, "bare").map((drawn) => ({ ...drawn, system: { images } }));
     },
   },
   overcommittedNode: {
@@ -131,7 +128,7 @@ function memoryPressure(context: FeatureContext): Arbitrary<ClusterPart> {
     .record({
       atMs: episodeStart(context, 10_000),
       nodes: fc.subarray([...cast.nodes], { minLength: 1, maxLength: Math.min(2, cast.nodes.length) }),
-      residents: fc.array(resident, { minLength: 2, maxLength: 3, size: "max" }),
+      residents: listOf(resident, 2, 3),
       latecomer,
       arrivesAfterMs: fc.integer({ min: 1000, max: 6000 }),
       seconds: fc.integer({ min: 2, max: 10 }),
@@ -154,13 +151,13 @@ function memoryPressure(context: FeatureContext): Arbitrary<ClusterPart> {
         return { image: `memory:${node}`, memoryMi: Math.max(0, freeMi - leftMi) };
       });
       const pods = nodes.map((node) => memoryPod(node, seconds, priorityClassName));
-      const workload: ClusterOperation[] = [kubectl.apply(atMs, session, pods)];
-      workload.push(
+      const workload: ClusterOperation[] = [
+        kubectl.apply(atMs, session, pods),
         ...others.residents.flatMap((shape, i) =>
           boundPod(context, `resident-${i + 1}`, nodes[0]!, shape, Math.max(0, atMs - 1500)),
         ),
         ...boundPod(context, "latecomer", nodes[0]!, others.latecomer, atMs + others.arrivesAfterMs),
-      );
+      ];
       const laterMs = Math.min(chaosMs, atMs + seconds * 1000);
       if (restarted !== null)
         workload.push({ kind: "rolloutRestart", atMs: laterMs, session, ...workloadRef(restarted) });
@@ -171,16 +168,8 @@ function memoryPressure(context: FeatureContext): Arbitrary<ClusterPart> {
 function memoryPod(nodeName: string, seconds: number, priorityClassName: string): ManifestSpec {
   const annotations = { "exits.seatrial/after-seconds": `${seconds}` };
   const resources = { requests: { cpu: "10m", memory: "16Mi" } };
-  return {
-    apiVersion: "v1",
-    kind: "Pod",
-    metadata: { name: `memory-${nodeName}`, namespace: "default", annotations },
-    spec: {
-      nodeName,
-      restartPolicy: "Never",
-      terminationGracePeriodSeconds: 2,
-      containers: [{ name: "main", image: `memory:${nodeName}`, resources }],
-      ...(priorityClassName === "" ? {} : { priorityClassName }),
-    },
-  };
+  const containers = [{ name: "main", image: `memory:${nodeName}`, resources }];
+  const priority = priorityClassName !== "" && { priorityClassName };
+  const spec = { nodeName, restartPolicy: "Never", terminationGracePeriodSeconds: 2, containers, ...priority };
+  return manifest("v1", "Pod", "default", `memory-${nodeName}`, { metadata: { annotations }, spec });
 }
