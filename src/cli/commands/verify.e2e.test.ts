@@ -39,6 +39,11 @@ test("each suite gets its own verdict, and a saved failure file stays as it is",
   expect(readFileSync(file, "utf8")).toBe("edited");
 });
 
+test("the verdict names a module of --suites whose simulations did not run", async () => {
+  const { text } = await command(`ends --suites ${join(FIXTURES, "mutation/simulation.ts")} --no-coverage`);
+  expect(text).toMatch(/Verdict: HOLDS.* the simulations of \S*mutation\/simulation.ts/);
+});
+
 test.skipIf(!HAS_REDIS)("a worker of the queue makes the searches", async () => {
   const redis = await TestRedis.start();
   onTestFinished(() => redis.remove());

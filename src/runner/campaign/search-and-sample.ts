@@ -17,8 +17,8 @@ const SHORT_SECONDS = 5;
 
 /** The searches go first, because their counterexamples are the shortest. */
 export async function searchAndSample(context: RunContext, planned: SuitePlan): Promise<SuiteOutcome> {
-  const { suite, plan, home, secondsMax } = planned;
-  const withoutCorpus = { suite, plan, home, corpus: [], unreadable: [] };
+  const { suite, plan, secondsMax } = planned;
+  const withoutCorpus = { ...planned, corpus: [], unreadable: [] };
   const total = secondsMax ?? context.deadline.searchSeconds;
   const seconds = SAMPLING_SHARE * total;
   const searched = await runSuite(context, { ...withoutCorpus, secondsMax: total - seconds });
