@@ -1,3 +1,5 @@
+/** The shared runner: both `seatrial run` and the tests of `seatrial/vitest` get their result and verdict here. */
+
 import { performance } from "node:perf_hooks";
 import { countOf } from "../../engine/checkers/obligations.ts";
 import type { CampaignPlan } from "../../engine/harness/campaign/campaign.ts";

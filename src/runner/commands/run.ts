@@ -1,3 +1,5 @@
+/** Plans a campaign from its options, and runs it on worker threads or on a queue. */
+
 import { existsSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { join, resolve } from "node:path";
