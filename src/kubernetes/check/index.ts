@@ -100,7 +100,6 @@ export function planExperiments(
   recordsHistory = false,
 ): readonly Experiment[] {
   const watched = subjectsToMeasure(steady, manifests);
-
   return incidents.flatMap((incident) =>
     targetsOf(incident, steady.trial, watched.workloads).map((target) => ({
       incident: incident.name,

@@ -267,7 +267,6 @@ export class OutageMeter {
     const { services, ports } = this.#watched;
     const shareOf = (service: EntryPoint) => reach.answeredShare(service, this.#balancers, ports.get(service));
     const own = services.map(shareOf);
-
     const atPods = this.#balancers.without(lost, () =>
       own.map((share, i) => (share === 1 || lost.size === 0 ? share : shareOf(services[i]!))),
     );

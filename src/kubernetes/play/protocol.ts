@@ -33,7 +33,6 @@ export type PageUpdate =
   | {
       readonly kind: "state";
       readonly nowMs: number;
-
       /** The new summary of the cluster, or null if it has not changed. */
       readonly sight: ClusterSummary | null;
       readonly news: readonly FeedEvent[];

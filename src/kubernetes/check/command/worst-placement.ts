@@ -137,7 +137,6 @@ function firstObjections(
   { check, steady, incidents }: Setting,
 ): ReadonlyMap<MeasuredWorkload, Objection> {
   const watched = subjectsToMeasure(steady, check.manifests);
-
   const hitsHome = (target: IncidentTarget) =>
     target.nodes.some((node) => home.nodes.includes(node)) ||
     (target.parts ?? [target]).some(({ equal }) => equal.includes(home.name));

@@ -75,7 +75,6 @@ export const calledServices: Rule = (context) =>
           service === undefined
             ? `Service ${namespace}/${name}, which does not exist`
             : `port ${port} of Service ${namespace}/${name}, which has no such port`;
-
         const text = `calls ${target}: ${effect}`;
         found.getOrInsert(key, finding(caller, "no-backend", "warning", { field, key, text, fix: NAME_A_SERVICE }));
       }

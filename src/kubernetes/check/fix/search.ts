@@ -345,7 +345,6 @@ class FixExperiments {
     incident: Incident,
   ): Generator<IncidentResult> {
     const watched = subjectsToMeasure(calm, { objects: objectsOf(manifests, units) });
-
     for (const target of targetsOf(incident, calm.trial, watched.workloads)) {
       this.#given.tell(`--fix: ${incident.name}`, target.name);
       yield runWorstCase(calm.trial, incident, target, watched, { phasesMs: [0] });

@@ -74,7 +74,6 @@ export function servedWorkloads(
   const allServices = objects.filter((one): one is Service => one.kind === "Service");
   return [...programs.values()].map((program) => {
     const { object, quorum } = program;
-
     const services = allServices.filter((service) => selects(service, object));
     const budget = budgets.find((one) => covers(one, object));
     const autoscaler = autoscalerOf(object, objects);

@@ -75,7 +75,6 @@ const limit = (most: number): Expectation[] => [
 function assess(given: Facts, baseline: Baseline | null = null, limits: Expectation[] = [], line = 7): CheckResult {
   const measured = { ...EMPTY_RESULT, loaded: LOADED, ...given };
   const facts = { ...measured, problems: problemsIn(measured, limits, baseline) };
-
   const risks = risksIn(facts, { workloads: [], locate: () => ({ file: "k8s/my web.yaml", line }) });
   return {
     ...facts,

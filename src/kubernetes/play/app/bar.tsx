@@ -4,7 +4,6 @@ interface Properties {
   readonly pace: number;
   readonly isPaused: boolean;
   readonly saved: string | null;
-
   readonly onSpeed: (speed: number) => void;
   readonly onPause: () => void;
   readonly onReview: () => void;

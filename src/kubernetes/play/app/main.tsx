@@ -50,7 +50,6 @@ function App({ worker, title, isServed }: Properties) {
   const [state, setState] = useState<State>({ nowMs: 0, summary: null, news: [], entries: [] });
   const [speed, setSpeed] = useState(10);
   const [isPaused, setPaused] = useState(false);
-
   const [saved, setSaved] = useState<string | null>(null);
   const [broken, setBroken] = useState<string | null>(null);
   const [completions, setCompletions] = useState<Extract<PageUpdate, { kind: "completions" }> | null>(null);

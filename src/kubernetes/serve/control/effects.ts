@@ -22,7 +22,6 @@ export interface FaultEffect {
   hasHappened(): boolean;
   /** Whether the fault directly affects clients while it is active. */
   readonly isFelt: boolean;
-
   end(): void;
 }
 

@@ -203,7 +203,6 @@ function isOnlyMonitoring({ service, workloads }: Provider, client: Container): 
   const { port = 0, targetPort = port } = service.spec.ports?.[0] ?? {};
   const servers = workloads.map(containersOf).map((all) => all.find((one) => declaredPort(one, targetPort)) ?? all[0]!);
   const isOwn = servers.some((server) => imageNameOf(server) === imageNameOf(client));
-
   return servers.every(isMonitoring) && !hasPortAmong(service, STORE_PORTS) && !isOwn && !isProxy(client);
 }
 
