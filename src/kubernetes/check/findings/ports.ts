@@ -184,10 +184,10 @@ export const strayPods: Rule = (context) =>
           ? mayListen(workload, target, context)
           : declaredPortsOf(workload).some(({ name }) => name === target),
       );
-    const strays = selected.some(serves) ? selected.filter((one) => !getsSidecar(one) && !serves(one)) : [];
+    const strays = () => (selected.some(serves) ? selected.filter((one) => !getsSidecar(one) && !serves(one)) : []);
     // DNS lists the pods behind a headless Service even if they listen on none of its ports.
     if (clusterIP === "None")
-      return strays.map((one) => {
+      return strays().map((one) => {
         const text = `also gives its clients the addresses of ${displayNameOf(one)}, ${butItHas(runningContainersOf(one))}`;
         return selectsOtherPods(service, OF_HEADLESS + displayNameOf(one), text);
       });
@@ -196,20 +196,15 @@ export const strayPods: Rule = (context) =>
       (one) => runsBesideService(one) && selectsPodsOf({ matchLabels: selector }, one),
     );
     const isRouted = context.objects.some((one) => routesTo(one, [service]));
-    return [...(isNamed ? strays : []), ...tasks.filter((task) => declaredPortsOf(task).length === 0)].map(
-      (workload) => {
-        const name = displayNameOf(workload);
-        const text = isNamed
-          ? `also selects the pods of ${name}, which lack its ports: kube-proxy skips them, but kubectl port-forward and some ingress controllers fail`
-          : `also sends requests to the pods of ${name} while they run, but they declare no port`;
-        return selectsOtherPods(
-          service,
-          name,
-          text,
-          isNamed && !isRouted && tasks.includes(workload) ? "note" : "warning",
-        );
-      },
-    );
+    const others = [...(isNamed ? strays() : []), ...tasks.filter((task) => declaredPortsOf(task).length === 0)];
+    return others.map((workload) => {
+      const name = displayNameOf(workload);
+      const text = isNamed
+        ? `also selects the pods of ${name}, which lack its ports: kube-proxy skips them, but kubectl port-forward and some ingress controllers fail`
+        : `also sends requests to the pods of ${name} while they run, but they declare no port`;
+      const severity = isNamed && !isRouted && tasks.includes(workload) ? "note" : "warning";
+      return selectsOtherPods(service, name, text, severity);
+    });
   });
 
 function selectsOtherPods(service: Service, key: string, text: string, severity: Severity = "warning"): Finding {
