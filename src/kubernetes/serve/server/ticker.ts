@@ -28,7 +28,10 @@ export class Ticker {
 
   #pause(ms: number): Promise<void> {
     return new Promise((resolve) => {
-      if (ms === 0) return void setImmediate(resolve);
+      if (ms === 0) {
+        setImmediate(resolve);
+        return;
+      }
       const timer = setTimeout(resolve, ms);
       this.#endPause = () => {
         clearTimeout(timer);
