@@ -54,6 +54,7 @@ export function isKnownTo(baseline: Baseline, finding: Finding): boolean {
   const wasAlone = (one: WorkloadFigures) => displayName(one) === name && one.wanted === 1;
   const isOfSeveralPods = /^(may-share-|no-budget$)/.test(finding.id);
   if (isOfSeveralPods && baseline.incidents.some(({ workloads }) => workloads.some(wasAlone))) return true;
+  // A finding in a baseline may lack its severity.
   const rankOf = ({ severity = "warning" }: Partial<Finding>) => SEVERITIES.indexOf(severity);
   return baseline.findings.some(
     (one) =>

@@ -201,6 +201,7 @@ function seemsOptional(provider: Provider, { kind, name }: Setting): boolean {
 /** Whether a Service leads to a monitoring program, of which the client is neither a part nor a proxy. */
 function isOnlyMonitoring({ service, workloads }: Provider, client: Container): boolean {
   const { port = 0, targetPort = port } = service.spec.ports?.[0] ?? {};
+  // The server is the container that declares the first port of the Service, or else the first container.
   const servers = workloads.map(containersOf).map((all) => all.find((one) => declaredPort(one, targetPort)) ?? all[0]!);
   const isOwn = servers.some((server) => imageNameOf(server) === imageNameOf(client));
   return servers.every(isMonitoring) && !hasPortAmong(service, STORE_PORTS) && !isOwn && !isProxy(client);
