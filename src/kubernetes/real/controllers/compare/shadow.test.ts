@@ -67,6 +67,8 @@ test("a field, a missing write and a further write are differences", () => {
 test("a sync is skipped after a failure among parallel requests, and after another choice of pods", () => {
   expect(compare([create("a"), create("b")], [create("a"), create("b")], [REFUSED, OK])).toEqual({ kind: "skipped" });
   expect(compare([remove("a")], [remove("b")])).toEqual({ kind: "skipped" });
+  expect(compare([remove("a"), remove("b")], [remove("a"), remove("a")])).toEqual({ kind: "skipped" });
+  expect(compare([remove("a"), remove("b")], [remove("a")]).kind).toBe("different");
 });
 
 test("a sync is skipped if a failure has ended it at the same patch of another object", () => {

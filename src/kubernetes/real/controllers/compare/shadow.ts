@@ -236,7 +236,9 @@ export class Shadow implements ControllerTurn {
       return { kind: "skipped" };
     // Among equal pods, the real controller chooses by UID or in the order of a Go map. Other properties judge that.
     const pods = (writes: readonly Write[]) => writes.filter(({ request }) => kindOf(request) === "delete pods").length;
-    if (pods(real) > 0 && pods(real) === pods(model)) return { kind: "skipped" };
+    // One of the two may choose a pod that the same sync has already deleted.
+    const isAsMany = pods(real) === pods(model) || pods(ofReal) === pods(ofModel);
+    if (pods(real) + pods(model) > 0 && isAsMany) return { kind: "skipped" };
     // It also adopts and relabels objects in the order of a Go map, so a failure may end the sync at another object.
     const endsElsewhere = ({ request, isTaken }: Call) =>
       isTaken && [...real, ...model].every((write) => isSamePatch(write, described(request)));
