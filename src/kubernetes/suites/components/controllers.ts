@@ -67,7 +67,7 @@ const replicaSetInputs = changing(
   fc.constantFrom({}, {}, { burstReplicas: 2 }),
 );
 
-const withOwners = withReplacement(withOwnerChange(replicaSetInputs, "Pod", "pods"), "replicasets");
+const disturbedReplicaSet = withReplacement(withOwnerChange(replicaSetInputs, "Pod", "pods"), "replicasets");
 
 /**
  * A ReplicaSet with too many, too few or just enough pods, among which are orphans and pods of others. Another set of
@@ -76,7 +76,7 @@ const withOwners = withReplacement(withOwnerChange(replicaSetInputs, "Pod", "pod
 export const REPLICASET: Component = withConnectionFaults(["pods", "pods", "replicasets"], {
   subject: ofKind("ReplicaSet"),
   durationMs: 2100,
-  inputs: withRefusals(withFailedAdoption(withOwners, "replicasets"), "pods"),
+  inputs: withRefusals(withFailedAdoption(disturbedReplicaSet, "replicasets"), "pods"),
 });
 
 /** Generates the affinity of a pod to pods that may be in other namespaces. */

@@ -210,14 +210,14 @@ const statefulSetInputs = changing(
   weighted([5, {}], [2, { allowsMaxUnavailable: true }], [2, { replacesBrokenPods: true }]),
 );
 
-const statefulSetOwners = withFailedAdoption(withOwnerChange(statefulSetInputs, "Pod", "pods"), "statefulsets");
+const disturbedStatefulSet = withFailedAdoption(withOwnerChange(statefulSetInputs, "Pod", "pods"), "statefulsets");
 
 /** A StatefulSet at any stage of an update, whose pods and claims may be missing, surplus or terminating. */
 export const STATEFULSET: Component = withConnectionFaults(["pods", "statefulsets", "controllerrevisions"], {
   weight: 3,
   subject: ofKind("StatefulSet"),
   durationMs: 2100,
-  inputs: withRefusals(statefulSetOwners, "pods", "pods", "persistentvolumeclaims", REVISIONS),
+  inputs: withRefusals(disturbedStatefulSet, "pods", "pods", "persistentvolumeclaims", REVISIONS),
 });
 
 const taint = oneOf(
@@ -363,12 +363,12 @@ const daemonSetInputs = changing(
   ),
 );
 
-const daemonSetOwners = withReplacement(withOwnerChange(daemonSetInputs, "Pod", "pods"), "daemonsets");
+const disturbedDaemonSet = withReplacement(withOwnerChange(daemonSetInputs, "Pod", "pods"), "daemonsets");
 
 /** A DaemonSet at any stage of an update, whose nodes may have no pod, several, or one that must not run there. */
 export const DAEMONSET: Component = withConnectionFaults(["pods", "pods", "daemonsets", "controllerrevisions"], {
   weight: 3,
   subject: ofKind("DaemonSet"),
   durationMs: 2100,
-  inputs: withRefusals(withFailedAdoption(daemonSetOwners, "daemonsets"), "pods", "pods", "pods", REVISIONS),
+  inputs: withRefusals(withFailedAdoption(disturbedDaemonSet, "daemonsets"), "pods", "pods", "pods", REVISIONS),
 });

@@ -158,9 +158,9 @@ export const VOLUME_BINDER: Component = {
         2,
       ),
     })
-    .map(({ claims, volumes, others: [ofClaims, pods], workload }) => ({
+    .map(({ claims, volumes, others: [drawnClass, pods], workload }) => ({
       objects: [
-        ofClaims,
+        drawnClass,
         ...claims.map((parts, i) => claimOf(i + 1, ...parts)),
         ...volumes.map((parts, i) => volumeOf(i + 1, ...parts)),
         ...pods,

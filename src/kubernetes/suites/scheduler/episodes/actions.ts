@@ -41,10 +41,7 @@ export function podDeleted(name: string, atMs: number, more: object = {}): Clust
   return { ...kubectl.delete(atMs, 3, podRef(name)), ...more };
 }
 
-/**
- * The active scheduler, or another process, gets watch events late, for one resource or for all. Link faults are not
- * used, because they would not affect the API server on the scheduler's own host.
- */
+/** The active scheduler, or another process, gets watch events late, for one resource or for all. */
 export function watchDelay(cast: Topology, atMs: number, durationMs: number, resource: string | null, to = LEADER) {
   const message = resource === null ? "apiWatchEvents" : `apiWatchEvents ${resource}`;
   return heldFromServers(cast, to, message, { atMs }, durationMs);

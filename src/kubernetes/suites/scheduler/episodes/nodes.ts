@@ -79,15 +79,16 @@ export const allNodesUnschedulable: EpisodeGenerator = (context) => {
   });
 };
 
-/** The operations that close a node to the pods of an episode, or open it again. */
-const CLOSURES: Record<"cordon" | "taint" | "label", (node: string, atMs: number, opens: boolean) => ClusterOperation> =
-  {
-    cordon: (node, atMs, opens) => ({ kind: opens ? "uncordon" : "cordon", atMs, session: 0, node }),
-    taint: (node, atMs, remove) => ({ kind: "taint", atMs, session: 0, node, ...TAINT, remove }),
-    label: (node, atMs, opens) => kubectl.label(atMs, 0, nodeRef(node), { [DISK]: opens ? "ssd" : "hdd" }),
-  };
-
 const TAINT = { key: DEDICATED, value: "", effect: "NoSchedule" } as const;
+
+type Closure = (node: string, atMs: number, opens: boolean) => ClusterOperation;
+
+/** The operations that close a node to the pods of an episode, or open it again. */
+const CLOSURES: Record<"cordon" | "taint" | "label", Closure> = {
+  cordon: (node, atMs, opens) => ({ kind: opens ? "uncordon" : "cordon", atMs, session: 0, node }),
+  taint: (node, atMs, remove) => ({ kind: "taint", atMs, session: 0, node, ...TAINT, remove }),
+  label: (node, atMs, opens) => kubectl.label(atMs, 0, nodeRef(node), { [DISK]: opens ? "ssd" : "hdd" }),
+};
 
 /** A node is uncordoned during the scheduling attempt or the binding of a pod that waits for it. */
 export const uncordonDuringAttempt: EpisodeGenerator = (context) => {

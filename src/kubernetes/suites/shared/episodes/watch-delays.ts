@@ -7,7 +7,10 @@ import type { Topology } from "../../../cluster/system/process-ids.ts";
 import { anyWorkload, drawEpisode, type EpisodeGenerator, episodeStart, kubectl, workloadRef } from "../episode.ts";
 import { IMAGES, manifestsOf } from "../workloads.ts";
 
-/** Returns faults that delay one kind of message from the API servers to a client. */
+/**
+ * Returns faults that delay one kind of message from the API servers to a client. Link faults are not used, because
+ * they would not affect the API server on the client's own host.
+ */
 export function heldFromServers(cast: Topology, to: string, message: string, start: Trigger, durationMs: number) {
   return cast.apiServers.map((from): Fault => ({ kind: "clog", ...start, durationMs, from, to, messages: [message] }));
 }

@@ -107,10 +107,10 @@ const address = fc.constantFrom("192.0.2.1", "192.0.2.2", "192.0.2.3").map((ip) 
 /** Generates the Endpoints that a user writes by hand for a Service without a selector. */
 const externalEndpoints: Arbitrary<ManifestSpec> = fc
   .tuple(fc.uniqueArray(address, { selector: ({ ip }) => ip, minLength: 2 }), fc.constantFrom(80, 8080))
-  .map(([[first, ...others], port]) => [
-    { addresses: others, notReadyAddresses: [first], ports: [{ name: "web", port }] },
-  ])
-  .map((subsets) => manifest("v1", "Endpoints", NAMESPACE, "external", { subsets }));
+  .map(([[first, ...others], port]) => {
+    const subsets = [{ addresses: others, notReadyAddresses: [first], ports: [{ name: "web", port }] }];
+    return manifest("v1", "Endpoints", NAMESPACE, "external", { subsets });
+  });
 
 const externalAction = fc.oneof(
   externalEndpoints.map((endpoints) => applying(EXTERNAL_SERVICE, endpoints)),

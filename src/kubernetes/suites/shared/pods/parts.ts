@@ -41,12 +41,11 @@ export const readinessProbe: Arbitrary<ManifestSpec> = fc
   .tuple(handler, timing, fc.constantFrom(1, 2, 3))
   .map(([how, when, successThreshold]) => ({ ...how, ...when, successThreshold }));
 
+/** The seconds before probes start to fail, and the seconds for which they fail. */
+const span = fc.tuple(fc.nat(6), fc.integer({ min: 1, max: 6 }));
+
 /** An annotation that makes probes fail for some seconds, up to three times, until their container restarts. */
-export const probeFailures: Arbitrary<ManifestSpec> = listOf(
-  fc.tuple(fc.nat(6), fc.integer({ min: 1, max: 6 })),
-  1,
-  3,
-).map((spans) => {
+export const probeFailures: Arbitrary<ManifestSpec> = listOf(span, 1, 3).map((spans) => {
   let end = 0;
   const texts = spans.map(([pause, length]) => {
     end += pause + length;

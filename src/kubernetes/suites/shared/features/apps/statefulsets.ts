@@ -15,17 +15,19 @@ const retention = fc
   })
   .map((policy) => ({ persistentVolumeClaimRetentionPolicy: policy }));
 
+const CLASS_NAME = "for-statefulsets";
+
 /**
  * A StorageClass for StatefulSets. It has a provisioner, because claims that are deleted and recreated need new
  * volumes.
  */
-const PROVISIONED = storageClass("for-statefulsets", { provisioner: "csi.example.com" });
+const PROVISIONED = storageClass(CLASS_NAME, { provisioner: "csi.example.com" });
 
 const CLAIM_TEMPLATE = {
   metadata: { name: "state", labels: { content: "state" } },
   spec: {
     accessModes: ["ReadWriteOnce"],
-    storageClassName: "for-statefulsets",
+    storageClassName: CLASS_NAME,
     resources: { requests: { storage: "1Gi" } },
   },
 };

@@ -9,7 +9,10 @@ import { type Component, PERTURBATION_KINDS, perturbationOf } from "../../episod
 import { IMAGES } from "../../workloads.ts";
 import type { ClusterPart, Feature, FeatureContext, FeatureTable } from "../feature.ts";
 
-/** A user's action: returns its operations, given the time at which it starts. The builders below use session 0. */
+/**
+ * A user's action: returns its operations, given the time at which it starts. The builders below use session 0, which
+ * `sequence`, `timeline` and `inTurn` replace.
+ */
 export type Action = (atMs: number) => readonly ClusterOperation[];
 
 export function applying(...manifests: readonly ManifestSpec[]): Action {
@@ -73,7 +76,8 @@ const OF_MANAGER = PERTURBATION_KINDS.filter((kind) => kind !== "nodeRestart" &&
  * Wraps each cluster feature so that it also gets up to two perturbations of the controller manager, timed to coincide
  * with the feature's actions.
  *
- * @param work the writes and watches of the controllers that the features concern
+ * @param work the writes and watches of the controllers that the features concern. Each write is a verb and a
+ *   resource.
  */
 export function perturbed(work: Omit<Component, "process">, features: FeatureTable): FeatureTable {
   const withFaults = (part: ClusterPart, context: FeatureContext): Arbitrary<ClusterPart> => {

@@ -2,7 +2,11 @@ import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
 
 const ANY_CONTENT: object = { schema: { openAPIV3Schema: { type: "object" } } };
 
-/** The definition of a namespaced kind in `example.com/v1`, with further fields of that version. */
+/**
+ * The definition of a namespaced kind in `example.com/v1`.
+ *
+ * @param ofVersion further fields of that version. They replace the schema, which by default accepts any content.
+ */
 export function definitionOf(kind: string, ofVersion = ANY_CONTENT): ManifestSpec {
   const singular = kind.toLowerCase();
   return {

@@ -12,7 +12,7 @@ import { propagation } from "../../operations.ts";
 import { overlay } from "../../overlay.ts";
 import { manifest } from "../../workloads.ts";
 import { type ClusterPart, type FeatureContext, type FeatureTable, joined } from "../feature.ts";
-import { type Action, applying, deleting, hold, labelling, patching, release, sequence } from "./actions.ts";
+import { type Action, applying, deleting, hold, inSession, labelling, patching, release, sequence } from "./actions.ts";
 
 /** A member of an ownership graph: an object that can own others, and be owned. */
 export interface Member {
@@ -167,7 +167,9 @@ export function family(context: FeatureContext, name: string, draw = anyMember):
           return {
             objects: members.map(({ manifest }) => manifest),
             workload: [
-              ...members.flatMap((one, at) => (owners[at]!.length === 0 ? [] : settingOwners(one, owners[at]!)(atMs))),
+              ...members.flatMap((one, at) =>
+                owners[at]!.length === 0 ? [] : inSession(SESSION, settingOwners(one, owners[at]!)(atMs)),
+              ),
               ...members.flatMap(({ ref }, at) => (held[at] ? hold(atMs, SESSION, ref) : [])),
               ...changes,
               ...workload,

@@ -104,7 +104,7 @@ function arrival(context: FeatureContext, object: ManifestSpec, isLate: boolean)
  */
 function volumeLife(context: FeatureContext, name: string, isLate: boolean): Arbitrary<ClusterPart> {
   const namespace = weighted([2, "default"], [1, "kube-public"]);
-  const reserved = seldom(fc.record({ namespace, name: fc.constantFrom(...POOL_CLAIMS) }));
+  const reserved = seldom(fc.record({ namespace, name: fc.constantFrom(...POOL_CLAIMS) }).map((ref) => ({ ...ref })));
   const change = fc.oneof(
     fc.constant(deleting(volumeRef(name))),
     reclaimPolicy.map((policy) => patching(volumeRef(name), { spec: { persistentVolumeReclaimPolicy: policy } })),
