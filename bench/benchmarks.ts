@@ -57,9 +57,5 @@ export const BENCHMARKS: Readonly<Record<string, Benchmark>> = {
       ...(await (await import("./serve-peer.ts")).besideApiServer()),
     ],
   },
-  "shrink-clusters": {
-    isOnRequest: true,
-    measure: async () => (await import("./shrink-clusters.ts")).shrinkClusters(),
-  },
   shrink: { measure: async () => [3, 10, 20].map((await import("./shrink.ts")).shrinkExecutions) },
 };

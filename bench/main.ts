@@ -9,9 +9,6 @@ import { floorRate } from "./floor.ts";
 /** This variable tells a child process which benchmark to measure. */
 const CHILD = "SEATRIAL_BENCHMARK";
 
-/** Figures that another benchmark measures as well. */
-const ALIASES: Readonly<Record<string, string>> = { acceleration: "raft-simulate" };
-
 const ON_REQUEST = Object.keys(BENCHMARKS).filter((name) => BENCHMARKS[name]!.isOnRequest);
 
 /** `ratio` compares a figure to the floor of the same process. It is null if the figure is not a rate. */
@@ -23,7 +20,7 @@ async function main(): Promise<void> {
     process.stdout.write(JSON.stringify(await measure(child)));
     return;
   }
-  const names = [...Object.keys(BENCHMARKS), ...Object.keys(ALIASES)];
+  const names = Object.keys(BENCHMARKS);
   const command = new Command("bench")
     .description(
       "Measures seatrial. Each benchmark runs in its own process, which also measures the floor: an event loop that only\n" +
@@ -32,11 +29,11 @@ async function main(): Promise<void> {
     .argument("[name...]", `which: ${names.join(", ")}; by default all but ${ON_REQUEST.join(", ")}`)
     .option("--json <file>", "write the figures there too")
     .parse();
-  const wanted = new Set(command.args.map((name) => ALIASES[name] ?? name));
+  const wanted = new Set(command.args);
   for (const name of wanted)
     if (!(name in BENCHMARKS)) command.error(`no benchmark ${name}; there are ${names.join(", ")}`, { exitCode: 2 });
   const figures: RatedFigure[] = [];
-  for (const name of Object.keys(BENCHMARKS)) {
+  for (const name of names) {
     if (wanted.size > 0 ? !wanted.has(name) : ON_REQUEST.includes(name)) continue;
     for (const figure of inProcessOfItsOwn(name)) {
       figures.push(figure);

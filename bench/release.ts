@@ -10,9 +10,9 @@ import { scratchFolder } from "./files.ts";
 export const RELEASE = "7fb1008b4";
 
 /** Installs the release in a temporary directory, which exists until `use` ends. Needs git and a package registry. */
-export async function withRelease<T>(use: (directory: string) => T | Promise<T>, commit = RELEASE): Promise<T> {
+export async function withRelease<T>(use: (directory: string) => T | Promise<T>): Promise<T> {
   using scratch = scratchFolder();
-  installCommit(commit, scratch.path);
+  installCommit(RELEASE, scratch.path);
   return await use(scratch.path);
 }
 
