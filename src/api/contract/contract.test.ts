@@ -56,7 +56,8 @@ function breachOf(parts: Parts, first = 0): string {
 function expectSameRuns(parts: Parts, pure: Parts, runs = sampleSize({ quick: 2, full: 10 }), seed = 1): void {
   const { hashes, faults, violations } = campaign(suiteOf(parts), runs, seed);
   expect({ faults, violations }).toEqual({ faults: [], violations: [] });
-  expect(hashes).toEqual(campaign(unguarded(pure), runs, seed).hashes);
+  // The numbers of events differ, because they include side searches, which the unguarded suite lacks.
+  expect(hashes).toMatchObject(campaign(unguarded(pure), runs, seed).hashes.map(({ run, hash }) => ({ run, hash })));
 }
 
 const HERE = /\(at src[\\/]api[\\/]contract[\\/]contract.test.ts:\d+:\d+\)$/;
