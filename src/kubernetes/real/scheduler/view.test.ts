@@ -76,6 +76,15 @@ test("a reserved volume counts until its binding fails, unless it has been writt
   expect(keys()).toEqual(["PersistentVolume disk", "disk"]);
 });
 
+test("a written claim no longer counts after its binding has failed", () => {
+  const claim: Loose = { apiVersion: "v1", kind: "PersistentVolumeClaim", metadata: { name: "data" }, spec: {} };
+  const turn = turnAfter(attempt(first), CHOSEN, { kind: "reserved", objects: [claim] });
+  followAnswer(turn, { kind: "object", object: claim } as Loose);
+  expect(turn.state.storage.claims.size).toBe(1);
+  follow(turn, { kind: "unreserved", uid: "first" });
+  expect([turn.state.bindings.size, turn.state.storage.claims.size]).toEqual([0, 0]);
+});
+
 test.for([
   ["stays as it was", first, false],
   ["is relabeled", { ...first, metadata: { ...first.metadata, labels: { app: "b" } } }, true],
