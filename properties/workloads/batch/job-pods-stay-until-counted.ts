@@ -21,10 +21,13 @@ export const jobPodsStayUntilCounted: ClusterProperty = {
     const ledger = clusterLedgerOf(context);
     // Outside the sync of its Job, a pod may lose the finalizer only if the Job is gone or finished. Both are final.
     leadersOf(context).listen("job", {
-      requested({ leader, key }, exchange) {
+      requested(sync, exchange) {
+        const { leader, key } = sync;
         if (adoptsUntracked(exchange.request))
           context.violate(`Job ${key}: ${leader.id} adopts a pod without adding its finalizer`);
-        const pod = removesFinalizer(exchange) ? exchange.view.get<Pod>("pods", keyOfRequest(exchange.request)) : null;
+        // The real controller lists the pods of a selector once, and then patches one after the other.
+        const { view } = key.includes("/?") ? sync : exchange;
+        const pod = removesFinalizer(exchange) ? view.get<Pod>("pods", keyOfRequest(exchange.request)) : null;
         if (!pod || !key.startsWith("orphan:")) return;
         const job = ledger.byUid(controllerOf(pod)?.uid ?? "")?.object as Job | undefined;
         if (job?.kind === "Job" && finalConditionOf(job) === undefined)

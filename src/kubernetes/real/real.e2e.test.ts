@@ -67,11 +67,15 @@ test("a known finding explains each surplus deletion of a DaemonSet's pods", { t
   expect(violations).toBeGreaterThan(10);
 });
 
-test("a known finding explains the finalizer of a deleted Job with any selector", { timeout: BUILD_MS }, async () => {
-  const id = "deleted-job-leaves-a-finalizer";
-  const file = "scenarios/real/deleted-job-with-a-set-selector.yaml";
-  expect((await attributions("control-plane", id, 1, file).next()).value).toEqual({ kind: "known", findings: [id] });
-});
+test.each(["deleted-job-with-a-set-selector", "pod-adopted-during-a-release"])(
+  "a known finding explains the failed release of a deleted Job's pods in %s",
+  { timeout: BUILD_MS },
+  async (name) => {
+    const id = "deleted-job-leaves-a-finalizer";
+    const { value } = await attributions("control-plane", id, 1, `scenarios/real/${name}.yaml`).next();
+    expect(value).toEqual({ kind: "known", findings: [id] });
+  },
+);
 
 test("the real scheduler chooses among equal volumes as the properties expect", { timeout: BUILD_MS }, async () => {
   const file = "scenarios/scheduler/volumes-of-the-same-size.yaml";
