@@ -17,10 +17,15 @@ beforeEach(({ skip }) => {
   if (process.env["SEATRIAL_UPSTREAM"] !== "1") skip("SEATRIAL_UPSTREAM=1 runs it: its build takes minutes");
 });
 
-test.each(FIXED_FINDINGS)("etcd shows %s, and only its own fix changes the run", { timeout: 900_000 }, async (id) => {
+const CASES: readonly (readonly [id: string, file: string | undefined])[] = [
+  ...FIXED_FINDINGS.map((id) => [id, SCENARIOS[id]] as const),
+  ["former-leader-revokes-a-lease", "scenarios/real/revocation-forwarded-after-a-pause.yaml"],
+];
+
+test.for(CASES)("etcd shows %s, and only its own fix changes the run", { timeout: 900_000 }, async ([id, file]) => {
   const suite = await patched.suite("store");
   const findings = loadFindings([suite]);
-  const { scenario } = loadScenario([suite], SCENARIOS[id] ?? findings.find((one) => one.id === id)!.finding.scenario!);
+  const { scenario } = loadScenario([suite], file ?? findings.find((one) => one.id === id)!.finding.scenario!);
   const { verdict, hash } = runScenario(suite, scenario);
   expect(verdict).toMatchObject({ violation: { property: scenario.expect!.property } });
   const { violation } = verdict as Extract<Verdict, { readonly kind: "violated" }>;

@@ -198,17 +198,57 @@ func (l confirmingLessor) Renew(id lease.LeaseID) (int64, error) {
   };
 };
 
-/** The fix acts only after a recent tick, so it cannot hide a bug in the check that etcd makes otherwise. */
-const confirmExpiry: Fix = (isOn) => {
+/**
+ * The fix acts only after a recent tick, so it cannot hide a bug in the check that etcd makes otherwise. A member may
+ * learn of its successor just after the fix has asked, so it also does not forward such a revocation.
+ */
+const confirmExpiry: Fix = (isOn, read) => {
   const file = "etcdserver/server.go";
   const isActive = "func (s *EtcdServer) isActive() bool {";
   const isDeposed = "func (s *EtcdServer) isDeposed() bool { status := s.r.Status(); return status.Lead != status.ID }";
+  const type = read("etcdserver/raft.go").includes("processMessages(ms []*") ? "ms[i].GetType()" : "ms[i].Type";
+  const forwardsExpiry = `${type} == raftpb.MsgProp && isExpiry(ms[i].Entries[0].Data)`;
+  const propose = "err = s.r.Propose(cctx, data)";
   return {
     edits: [
-      appending(file, "if !s.ensureLeadership()", ` || (s.isActive() && s.isDeposed() && ${isOn})`),
+      appending(
+        file,
+        "if !s.ensureLeadership()",
+        ` || (s.isActive() && noteExpired(leases) && s.isDeposed() && ${isOn})`,
+      ),
+      { file: "etcdserver/v3_server.go", find: propose, replace: `noteProposal(r.LeaseRevoke, data); ${propose}` },
+      {
+        file: "etcdserver/raft.go",
+        find: "if r.isIDRemoved(",
+        replace: `if (${forwardsExpiry} && ${isOn}) || r.isIDRemoved(`,
+      },
       // This edit leaves the fix out of a release without `isActive`.
       { file, find: isActive, replace: `${isDeposed}; ${isActive}` },
     ],
+    imports: ["slices", "go.etcd.io/etcd/api/v3/etcdserverpb", `${SERVER}/lease`],
+    code: `
+// The leases that this member is about to revoke, and the proposals that do so. A map would draw random numbers.
+var (
+	expiredLeases []int64
+	expiries      []string
+)
+
+func noteExpired(leases []*lease.Lease) bool {
+	for _, one := range leases {
+		expiredLeases = append(expiredLeases, int64(one.ID))
+	}
+	return true
+}
+
+func noteProposal(revoke *etcdserverpb.LeaseRevokeRequest, data []byte) {
+	if at := slices.Index(expiredLeases, revoke.GetID()); at >= 0 {
+		expiredLeases, expiries = slices.Delete(expiredLeases, at, at+1), append(expiries, string(data))
+	}
+}
+
+func isExpiry(data []byte) bool {
+	return slices.Contains(expiries, string(data))
+}`,
   };
 };
 
