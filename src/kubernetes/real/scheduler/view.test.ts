@@ -85,6 +85,18 @@ test("a written claim no longer counts after its binding has failed", () => {
   expect([turn.state.bindings.size, turn.state.storage.claims.size]).toEqual([0, 0]);
 });
 
+test("a failed binding leaves the later version of its claim that another pod has assumed", () => {
+  const reserved = (resourceVersion: string): Loose => ({
+    kind: "reserved",
+    objects: [
+      { apiVersion: "v1", kind: "PersistentVolumeClaim", metadata: { name: "data", resourceVersion }, spec: {} },
+    ],
+  });
+  const turn = turnAfter(attempt(first), CHOSEN, reserved("1"), attempt(second), CHOSEN, reserved("3"));
+  follow(turn, { kind: "unreserved", uid: "first" });
+  expect(mapGet(turn.state.storage.claims, "data")?.metadata.resourceVersion).toBe("3");
+});
+
 test.for([
   ["stays as it was", first, false],
   ["is relabeled", { ...first, metadata: { ...first.metadata, labels: { app: "b" } } }, true],

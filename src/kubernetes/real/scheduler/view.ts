@@ -30,7 +30,7 @@ import {
   withoutAssumed,
 } from "../../../../models/scheduler/storage.ts";
 import type { SchedulerTurn } from "../../../../models/scheduler/turn.ts";
-import type { Decision, Nomination, Nominator } from "../../../../models/scheduler/types.ts";
+import type { AssumedStorage, Decision, Nomination, Nominator } from "../../../../models/scheduler/types.ts";
 import { uidOf } from "../../../../properties/cluster/objects.ts";
 import { fromGo } from "../bridge/forms.ts";
 
@@ -140,13 +140,19 @@ export function follow(turn: SchedulerTurn, report: SchedulerReport): void {
       state.cache = forgetPod(state.cache, report.uid, report.node) ?? state.cache;
       return;
     case "unreserved":
-      for (const object of mapGet(state.bindings, report.uid)?.toWrite ?? [])
-        state.storage = withoutAssumed(state.storage, storageKeyOf(object));
+      state.storage = (mapGet(state.bindings, report.uid)?.toWrite ?? []).reduce(restored, state.storage);
       state.bindings = mapDelete(state.bindings, report.uid);
       return;
     case "preemptionFailed":
       turn.note(note.preemptionFailed);
   }
+}
+
+/** Another pod may have assumed a later version meanwhile, which stays (passive_assume_cache.go, Restore). */
+function restored(storage: AssumedStorage, object: Written): AssumedStorage {
+  const assumed = mapGet<Written>(object.kind === "PersistentVolume" ? storage.volumes : storage.claims, keyOf(object));
+  const isSame = assumed?.metadata.resourceVersion === object.metadata.resourceVersion;
+  return isSame ? withoutAssumed(storage, storageKeyOf(object)) : storage;
 }
 
 function decide({ state }: SchedulerTurn, result: Partial<Decision>): void {
