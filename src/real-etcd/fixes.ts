@@ -214,7 +214,7 @@ const confirmExpiry: Fix = (isOn, read) => {
       appending(
         file,
         "if !s.ensureLeadership()",
-        ` || (s.isActive() && noteExpired(leases) && s.isDeposed() && ${isOn})`,
+        ` || (s.isActive() && ((s.isDeposed() && ${isOn}) || !noteExpired(leases)))`,
       ),
       { file: "etcdserver/v3_server.go", find: propose, replace: `noteProposal(r.LeaseRevoke, data); ${propose}` },
       {
