@@ -55,9 +55,13 @@ function checkoutOf(commit: string, folder: string): string {
   if (existsSync(checkout)) return checkout;
   const unfinished = mkdtempSync(`${checkout}-`);
   installCommit(commit, unfinished);
-  // Another soak test may have installed the same commit meanwhile.
-  if (existsSync(checkout)) rmSync(unfinished, { recursive: true });
-  else renameSync(unfinished, checkout);
+  try {
+    renameSync(unfinished, checkout);
+  } catch (error) {
+    // Another soak test may have installed the same commit meanwhile.
+    if (!existsSync(checkout)) throw error;
+    rmSync(unfinished, { recursive: true });
+  }
   return checkout;
 }
 
