@@ -53,3 +53,15 @@ test.each([
 ])("%j with metadata %j never ends: %s", (spec, metadata, expected) => {
   expect(programs.neverEnds(spec, metadata)).toBe(expected);
 });
+
+test.each([
+  [withInit("failing"), "Never", true],
+  [withInit("failing"), "OnFailure", false],
+  [withInit("failing", never), "Never", false],
+  [withInit("flaky"), "Never", false],
+  [withInit("slow", { restartPolicy: "Always", startupProbe: probe(3) }), "Never", true],
+  [withInit("slow", { restartPolicy: "Always", startupProbe: probe(4) }), "Never", false],
+])("an adopted pod with %j never ends in a Job with the policy %s: %s", (init, restartPolicy, expected) => {
+  const spec = pod("unknown", {}, { restartPolicy: "OnFailure", ...init });
+  expect(programs.neverEnds(spec, {}, { ...spec, restartPolicy })).toBe(expected);
+});

@@ -50,7 +50,10 @@ export class Programs {
    */
   neverEnds(spec: PodSpec, metadata?: PodTemplateSpec["metadata"], ofJob: PodSpec = spec): boolean {
     if (hasNearDeadline(spec)) return false;
-    return this.neverStarts(spec) || spec.containers.some((one) => this.#runsOn(spec, one, metadata, ofJob));
+    // A Job counts restarts against its backoff limit only if the policy of its template is OnFailure.
+    const countsRestarts = ofJob.restartPolicy === "OnFailure";
+    if (!countsRestarts && spec.initContainers?.some((one) => this.#restartsBeforeOthers(spec, one))) return true;
+    return this.neverStarts(spec) || spec.containers.some((one) => this.#runsOn(spec, one, metadata, countsRestarts));
   }
 
   /** Whether a pod stays Pending, whatever its restart policy: an image can never be pulled, and no deadline is near. */
@@ -78,12 +81,19 @@ export class Programs {
     return behaviour !== undefined && behaviour.exitCode !== 0 && behaviour.exitsTimes === 0;
   }
 
-  #runsOn(spec: PodSpec, container: Container, metadata: PodTemplateSpec["metadata"], ofJob: PodSpec): boolean {
+  /** Whether an init container or a sidecar is restarted for ever before the containers that follow it can start. */
+  #restartsBeforeOthers(spec: PodSpec, init: Container): boolean {
+    const behaviour = this.#of(init);
+    if (behaviour === undefined) return false;
+    if (!isSidecar(init)) return this.#neverSucceeds(init) && restartsAfter(spec, init, behaviour.exitCode);
+    return behaviour.startsAfterUs > patienceUs(init.startupProbe);
+  }
+
+  #runsOn(spec: PodSpec, container: Container, metadata: PodTemplateSpec["metadata"], countsRestarts: boolean) {
     const end = this.#endOf(container, metadata);
     if (end === null) return true;
     if (!restartsAfter(spec, container, end.exitCode)) return false;
-    // A Job counts restarts against its backoff limit only if the policy of its template is OnFailure.
-    return end.exitsTimes > 0 || ofJob.restartPolicy !== "OnFailure";
+    return end.exitsTimes > 0 || !countsRestarts;
   }
 
   /** Returns how the program in a Job's container exits by itself, or null if it might never exit. */
