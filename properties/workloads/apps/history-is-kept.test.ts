@@ -74,6 +74,21 @@ test("a DaemonSet keeps either of two equal revisions with the same number", () 
   expect(violated("StatefulSet", 2, "second")).toMatch(/the revision of its template/);
 });
 
+test("a DaemonSet trims either of two old revisions with the same number, but not both", () => {
+  const first = webRevision("DaemonSet", 1);
+  const second = withMeta(first, { name: "v1-copy", uid: "copy" });
+  const story = () =>
+    new SyncStory(historyIsKept, web("DaemonSet", { revisionHistoryLimit: 1 }), [
+      first,
+      second,
+      webRevision("DaemonSet", 2),
+    ]);
+  expect(story().deletes(first).ends().violated).toBeNull();
+  expect(story().deletes(second).ends().violated).toBeNull();
+  expect(story().deletes(first).deletes(second).violated).toMatch(/v1-copy, which is within its history limit/);
+  expect(story().deletes(second).deletes(first).violated).toMatch(/v1, which is within its history limit/);
+});
+
 test("a set to which a Deployment returns lists its earlier revisions", () => {
   const set = (revision: string, earlier: string) =>
     webSet(2, 0, 0, { [REVISION_ANNOTATION]: revision, [REVISION_HISTORY_ANNOTATION]: earlier });

@@ -17,6 +17,7 @@ import { count } from "./counts.ts";
 import { isComplete, isUnused, newSetOf, revisionOf, setsIn } from "./deployments.ts";
 import {
   claimsRevisions,
+  type History,
   hasRevision,
   historyOf,
   keptRevisionsIn,
@@ -114,10 +115,20 @@ function revisionLeft(sync: Sync<Versioned>): string | undefined {
   const last = revisions.find(({ metadata }) => metadata.name === deletedBy(exchanges.at(-1)!.request, REVISIONS));
   if (last === undefined || same(templateIn(last), owner.spec.template) || claimsRevisions(sync)) return undefined;
   const left = moments.map(({ view }) => {
-    const { unused, excess } = historyOf(owner, revisions, membersIn<Pod>(sync, "pods", view));
-    return unused.slice(0, excess).find((one) => !hasChanged(sync, REVISIONS, one))?.metadata.name;
+    const history = historyOf(owner, revisions, membersIn<Pod>(sync, "pods", view));
+    return beyondLimit(sync, history).find((one) => !hasChanged(sync, REVISIONS, one))?.metadata.name;
   });
   return left.includes(undefined) ? undefined : left[0];
+}
+
+/**
+ * Returns the revisions that a sync must delete. A DaemonSet takes those with the same number in the order of a Go map,
+ * so the ones that it has chosen come first, and then the one that it deletes `next`.
+ */
+function beyondLimit(sync: Sync<Versioned>, { unused, excess }: History, next?: ControllerRevision) {
+  if (sync.owner.kind !== "DaemonSet") return unused.slice(0, excess);
+  const turnOf = (one: ControllerRevision) => (hasChanged(sync, REVISIONS, one) ? 0 : one === next ? 1 : 2);
+  return unused.toSorted((one, two) => one.revision - two.revision || turnOf(one) - turnOf(two)).slice(0, excess);
 }
 
 function ofDeployment(sync: Sync<Deployment>, request: ApiRequest): string | null {
@@ -223,9 +234,10 @@ function whyKept(sync: Sync<Versioned>, revisions: readonly ControllerRevision[]
   if (revision !== undefined && same(templateIn(revision), owner.spec.template)) return unlabelledPod(sync, revision);
   // The duplicates of a StatefulSet's update revision count against its limit (truncateHistory).
   const update = owner.kind === "StatefulSet" ? updateRevisionOf(owner, revisions) : undefined;
-  const { unused, excess } = historyOf(owner, revisions, membersIn<Pod>(sync, "pods", view), update);
-  if (revision === undefined || !unused.includes(revision)) return `deletes revision ${name}, which is in use`;
-  return unused.indexOf(revision) < excess ? null : `deletes revision ${name}, which is within its history limit`;
+  const history = historyOf(owner, revisions, membersIn<Pod>(sync, "pods", view), update);
+  if (revision === undefined || !history.unused.includes(revision)) return `deletes revision ${name}, which is in use`;
+  const isBeyond = beyondLimit(sync, history, revision).includes(revision);
+  return isBeyond ? null : `deletes revision ${name}, which is within its history limit`;
 }
 
 /** A DaemonSet gives the pods of a duplicate revision the remaining hash first, or it would replace them. */

@@ -82,9 +82,15 @@ export function unlessClaimingRevisions<O extends Versioned>(checkRequest: Reque
   return (sync, request, moment) => (claimsRevisions(sync) ? null : checkRequest(sync, request, moment));
 }
 
+export interface History {
+  /** The old revisions that no pod uses, oldest first. */
+  readonly unused: readonly ControllerRevision[];
+  /** The number by which the history exceeds `revisionHistoryLimit`. */
+  readonly excess: number;
+}
+
 /**
- * Returns the old ControllerRevisions of a StatefulSet or DaemonSet that no pod uses, oldest first, and the number by
- * which its history exceeds `revisionHistoryLimit`.
+ * Returns the old ControllerRevisions of a StatefulSet or DaemonSet.
  *
  * @param update the only revision that is not old. By default, no revision of the current template is.
  */
@@ -93,7 +99,7 @@ export function historyOf(
   revisions: readonly ControllerRevision[],
   pods: readonly Pod[],
   update?: ControllerRevision,
-) {
+): History {
   const current = owner.kind === "StatefulSet" ? owner.status?.currentRevision : undefined;
   const old = oldestFirst(revisions).filter((one) =>
     update ? one !== update : !same(templateIn(one), owner.spec.template),

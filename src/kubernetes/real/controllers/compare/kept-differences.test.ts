@@ -60,6 +60,20 @@ test("a pod's name explains a sync only if the set has another pod with that ord
   for (const name of ["db-01", "db-10", "other-0"]) expect(withPod(name)).toBeUndefined();
 });
 
+test("the deletion of another revision explains a sync only if both have one number", () => {
+  const revision = (name: string, number: number) => ({
+    ...objectOf("ControllerRevision", name),
+    apiVersion: "apps/v1",
+    revision: number,
+  });
+  const deletes = (name: string) => [deleteRequest("controllerrevisions", "default", name)];
+  const before = caches(revision("a", 1), revision("b", 1), revision("c", 2));
+  const inPlaceOfA = (real: Loose) => nameOf(objectOf("DaemonSet", "web"), { before, real, model: deletes("a") });
+  expect(inPlaceOfA(deletes("b"))).toMatch("two revisions with one number");
+  expect(inPlaceOfA(deletes("c"))).toBeUndefined();
+  expect(inPlaceOfA([])).toBeUndefined();
+});
+
 test("the hash of a new ReplicaSet explains a sync only if the name is taken", () => {
   const refused = (response: Loose) =>
     nameOf({ kind: "Deployment" }, { calls: [{ request: createRequest(replicaSet("web-1")), response }] });

@@ -14,7 +14,13 @@ import { claimOf } from "../../../../../models/controllers/shared/claim.ts";
 import { isMember, ordinalOf } from "../../../../../models/controllers/statefulset/identity.ts";
 import type { ApiRequest, ApiResponse, ResourceName } from "../../../../../models/machinery/api.ts";
 import type { View } from "../../../../../models/machinery/client/view.ts";
-import type { Job, KubeObject, Pod, StatefulSet } from "../../../../../models/machinery/kinds/index.ts";
+import type {
+  ControllerRevision,
+  Job,
+  KubeObject,
+  Pod,
+  StatefulSet,
+} from "../../../../../models/machinery/kinds/index.ts";
 import { keyOf } from "../../../../../models/machinery/meta.ts";
 import { selectorOf } from "../../../../../models/machinery/selectors.ts";
 import { isAlreadyExists, isConflict, isSuccess } from "../../../../../models/machinery/status.ts";
@@ -84,6 +90,12 @@ const KEPT_DIFFERENCES: readonly KeptDifference[] = [
       ),
   },
   {
+    controller: "daemonset",
+    name: "a DaemonSet chooses by age between two revisions with one number",
+    isLasting: true,
+    explains: deletesTiedRevision,
+  },
+  {
     controller: "job",
     name: "a Job counts many finished pods in the order of their names",
     isLasting: true,
@@ -126,6 +138,16 @@ function sharesOrdinal(set: StatefulSet, caches: Caches): boolean {
     .filter((pod) => isMember(set, pod));
   const pods = claimedAmong(set, members).flat();
   return new Set(pods.map(({ metadata }) => ordinalOf(metadata.name))).size < pods.length;
+}
+
+/** Whether the real controller and the model delete different revisions that have the same number. */
+function deletesTiedRevision({ owner, before, real, model }: DifferentSync): boolean {
+  const revisions = before<ControllerRevision>("controllerrevisions").list(owner.metadata.namespace);
+  const numbersIn = (writes: readonly ApiRequest[]) => {
+    const names = writes.filter((write) => kindOf(write) === "delete controllerrevisions").map(nameIn);
+    return new Set(revisions.filter(({ metadata }) => names.includes(metadata.name)).map(({ revision }) => revision));
+  };
+  return !numbersIn(real).isDisjointFrom(numbersIn(model));
 }
 
 /** Whether it depends on the order of the failed pods of an index which of them counts as the last one. */
