@@ -38,12 +38,9 @@ export const configurationInForce: RaftProperty = {
         expect(process, entry.configuration, inForce(state), `the latest in its log, at index ${index},`);
         return;
       }
-      for (let i = known.length - 1; i >= 0; i--) {
-        const { index, configuration } = known[i]!;
-        if (index >= changed) continue;
-        if (index > behind) expect(process, configuration, inForce(state), `the latest in its log, at index ${index},`);
-        break;
-      }
+      const kept = known.findLast(({ index }) => index < changed);
+      if (kept !== undefined && kept.index > behind)
+        expect(process, kept.configuration, inForce(state), `the latest in its log, at index ${kept.index},`);
       const since = inForceSince(state);
       if (since > behind && entryAt(log, since)?.kind !== "configuration")
         context.violate(`${process.id} goes by a configuration of index ${since}, which its log does not hold`, {
@@ -91,7 +88,5 @@ export const configurationInForce: RaftProperty = {
 };
 
 function latestUpTo(configurations: Configurations, index: Index): Configuration | null {
-  for (let i = configurations.length - 1; i >= 0; i--)
-    if (configurations[i]!.index <= index) return configurations[i]!.configuration;
-  return null;
+  return configurations.findLast((one) => one.index <= index)?.configuration ?? null;
 }

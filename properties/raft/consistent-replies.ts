@@ -33,60 +33,43 @@ export const consistentReplies: RaftProperty = {
     const applied = new IndexWindow<Term>(context);
     let highestApplied: Index = 0;
 
-    function contradiction(process: Member, id: RequestId, explanation: string, index: Index, term: Term): void {
-      context.violate(explanation, { request: id, member: process.id, index, term });
-    }
-
     function committed(process: Member, id: RequestId, index: Index, term: Term): void {
       const entry = entryAt(process.state.log, index);
       const known = applied.get(index) ?? term;
       if (known !== term || (entry !== undefined && entry.term !== term)) {
         const stands = known !== term ? known : entry!.term;
-        contradiction(
-          process,
-          id,
+        context.violate(
           `${id} is told committed at index ${index} in term ${term}, where an entry of term ${stands} stands`,
-          index,
-          term,
+          { request: id, member: process.id, index, term },
         );
         return;
       }
       const command = proposed[process.index]?.get(id);
       if (command === undefined || entry === undefined) return;
       if (entry.kind !== "command" || entry.command !== command)
-        contradiction(
-          process,
-          id,
+        context.violate(
           `${id} is told committed at index ${index}, where another command stands than the proposed "${command}"`,
-          index,
-          term,
+          { request: id, member: process.id, index, term },
         );
     }
 
     function supersede(process: Member, id: RequestId, index: Index, term: Term): void {
       if (applied.get(index) === term)
-        contradiction(
-          process,
-          id,
+        context.violate(
           `${id} is told superseded, but its entry of index ${index} and term ${term} was committed and applied`,
-          index,
-          term,
+          { request: id, member: process.id, index, term },
         );
       const terms = superseded.get(index);
-      if (terms !== undefined) {
-        terms.push(term);
-        return;
-      }
-      superseded.set(index, [term]);
+      if (terms === undefined) superseded.set(index, [term]);
+      else terms.push(term);
     }
 
     return {
       concerns: { changes: ["lastApplied", "commitIndex", "log"] },
-      onRequest(process, id, body) {
+      onRequest({ index }, id, body) {
         if (body.kind !== "propose") return;
-        const proposals = proposed[process.index];
-        if (proposals === undefined) proposed[process.index] = new Map([[id, body.command]]);
-        else proposals.set(id, body.command);
+        proposed[index] ??= new Map();
+        proposed[index].set(id, body.command);
       },
       onReply(process, id, response) {
         if (answered.has(id))
@@ -105,8 +88,7 @@ export const consistentReplies: RaftProperty = {
       },
       onStep(process, _before, after) {
         if (after.lastApplied <= highestApplied) return;
-        const end = after.lastApplied;
-        for (let index = Math.max(highestApplied, after.log.prevIndex - 1) + 1; index <= end; index++) {
+        for (let index = Math.max(highestApplied, after.log.prevIndex - 1) + 1; index <= after.lastApplied; index++) {
           const term = termAt(after.log, index);
           applied.set(index, term);
           if (superseded.size > 0 && superseded.get(index)?.includes(term))
@@ -115,7 +97,7 @@ export const consistentReplies: RaftProperty = {
               { member: process.id, index, term },
             );
         }
-        highestApplied = Math.max(highestApplied, end);
+        highestApplied = after.lastApplied;
       },
     };
   },

@@ -49,7 +49,6 @@ export const durableAcknowledgements: RaftProperty = {
       onStep(process, before, after) {
         if (after.commitIndex <= committed || !commitsAsLeader(before, after)) return;
         const index = after.commitIndex;
-        if (index <= committed) return;
         committed = index;
         const term = termAt(before.log, index);
         const members = holders(index, term);

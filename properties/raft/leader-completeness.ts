@@ -51,16 +51,12 @@ export const leaderCompleteness: RaftProperty = {
 
     function elected(process: Member, state: MemberState): void {
       highest.leaderTerm = Math.max(highest.leaderTerm, state.currentTerm);
-      for (let i = committed.length - 1; i >= 0; i--)
-        if (committed[i]!.inTerm < state.currentTerm) {
-          expect(process, state, committed[i]!);
-          return;
-        }
+      const last = committed.findLast(({ inTerm }) => inTerm < state.currentTerm);
+      if (last !== undefined) expect(process, state, last);
     }
 
     function commit(process: Member, before: MemberState, after: MemberState): void {
       const index = after.commitIndex;
-      if (index <= highest.commitIndex) return;
       highest.commitIndex = index;
       const { log, snapshot } = index < after.log.prevIndex ? before : after;
       const logged = termAt(log, index);

@@ -26,21 +26,21 @@ export const linearizableReads: RaftProperty = {
      */
     const asked: Map<RequestId, { readonly told: Index; readonly toldIn: RequestId }>[] = [];
 
+    function tell(index: Index, request: RequestId, member: MemberId): void {
+      if (index <= told) return;
+      told = index;
+      toldIn = request;
+      toldBy = member;
+    }
+
     return {
-      onRequest(process, id, body) {
+      onRequest({ index }, id, body) {
         if (body.kind !== "read") return;
-        const reads = asked[process.index];
-        if (reads === undefined) asked[process.index] = new Map([[id, { told, toldIn }]]);
-        else reads.set(id, { told, toldIn });
+        asked[index] ??= new Map();
+        asked[index].set(id, { told, toldIn });
       },
       onReply(process, id, response) {
-        if (response.kind === "committed") {
-          if (response.index <= told) return;
-          told = response.index;
-          toldIn = id;
-          toldBy = process.id;
-          return;
-        }
+        if (response.kind === "committed") return tell(response.index, id, process.id);
         const reads = asked[process.index];
         const floor = reads?.get(id);
         if (floor !== undefined) reads!.delete(id);
@@ -58,10 +58,7 @@ export const linearizableReads: RaftProperty = {
             { request: id, member: process.id, appliedIndex, readIndex },
             "before-applied",
           );
-        if (appliedIndex <= told) return;
-        told = appliedIndex;
-        toldIn = id;
-        toldBy = process.id;
+        tell(appliedIndex, id, process.id);
       },
       onCrash(process) {
         asked[process.index]?.clear();

@@ -74,9 +74,7 @@ export function sameConfiguration(left: Configuration, right: Configuration): bo
 }
 
 export function sameMembers(left: readonly string[], right: readonly string[]): boolean {
-  if (left.length !== right.length) return false;
-  for (const id of left) if (!right.includes(id)) return false;
-  return true;
+  return left.length === right.length && left.every((id) => right.includes(id));
 }
 
 /** A short text for an entry, for explanations. */

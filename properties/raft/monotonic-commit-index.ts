@@ -79,9 +79,8 @@ export const monotonicCommitIndex: RaftProperty = {
           if (after.lastApplied === before.lastApplied) return;
         order(process, before, after);
         if (commitIndex === known) return;
-        const end = commitIndex;
-        compare(process, known + 1, end, after);
-        compared[process.index] = end;
+        compare(process, known + 1, commitIndex, after);
+        compared[process.index] = commitIndex;
       },
     };
   },

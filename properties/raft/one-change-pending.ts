@@ -19,8 +19,7 @@ export const oneChangePending: RaftProperty = {
       const { configurations, commitIndex, currentTerm, log } = after;
       const since = inForceSince(after);
       if (since <= lastIndex(before.log) || termAt(log, since) !== currentTerm) return;
-      const pending: number[] = [];
-      for (const { index } of configurations) if (index > commitIndex) pending.push(index);
+      const pending = configurations.map(({ index }) => index).filter((index) => index > commitIndex);
       if (pending.length > 1)
         context.violate(
           `${process.id}, leader of term ${currentTerm}, has ${pending.length} changes of the membership pending, at indexes ${pending.join(", ")}`,

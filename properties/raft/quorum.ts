@@ -61,21 +61,9 @@ export function disjointQuorum(first: Configuration, second: Configuration): rea
   if (all.length > MEMBERS_TRIED_MAX) return null;
   for (let set = 0; set < 2 ** all.length; set++) {
     const members = all.filter((_, i) => (set >> i) & 1);
-    if (!isQuorum(first, members)) continue;
-    if (
-      isQuorum(
-        second,
-        all.filter((_, i) => !((set >> i) & 1)),
-      )
-    )
-      return members;
+    const others = all.filter((_, i) => !((set >> i) & 1));
+    if (isQuorum(first, members) && isQuorum(second, others)) return members;
   }
-  return null;
-}
-
-/** The member with this id, or null. */
-export function memberOf(processes: readonly Member[], id: MemberId): Member | null {
-  for (let i = 0; i < processes.length; i++) if (processes[i]!.id === id) return processes[i]!;
   return null;
 }
 

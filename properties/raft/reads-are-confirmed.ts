@@ -1,7 +1,7 @@
 import type { Micros, RequestId } from "../../models/kernel/index.ts";
 import type { Term } from "../../models/raft/types.ts";
 import { BoundedMap } from "../../src/engine/simulator/bounded-map.ts";
-import { isQuorum, memberOf } from "./quorum.ts";
+import { isQuorum } from "./quorum.ts";
 import type { RaftContext, RaftProperty } from "./raft-property.ts";
 
 /**
@@ -72,9 +72,8 @@ export const readsAreConfirmed: RaftProperty = {
       },
       onRequest({ index }, id, body) {
         if (body.kind !== "read") return;
-        const reads = asked[index];
-        if (reads === undefined) asked[index] = new Map([[id, context.now()]]);
-        else reads.set(id, context.now());
+        asked[index] ??= new Map();
+        asked[index].set(id, context.now());
         open++;
       },
       onSend({ index }, _to, message) {
@@ -88,8 +87,8 @@ export const readsAreConfirmed: RaftProperty = {
         if (message.kind !== "appendEntriesReply" && message.kind !== "installSnapshotReply") return;
         if (message.term !== before.currentTerm || message.term !== sentTerm[index]) return;
         const sent = sentAt[index]!.get(message.round);
-        const follower = memberOf(context.processes, from);
-        if (sent === undefined || follower === null) return;
+        const follower = context.processes.find(({ id }) => id === from);
+        if (sent === undefined || follower === undefined) return;
         answered[index] ??= [];
         answered[index][follower.index] = Math.max(sent, answered[index][follower.index] ?? 0);
       },
@@ -113,15 +112,13 @@ export const readsAreConfirmed: RaftProperty = {
       onCrash({ index }) {
         const reads = asked[index];
         if (reads === undefined) return;
-        const count = reads.size;
+        close(reads.size);
         reads.clear();
-        if (count > 0) close(count);
       },
     };
   },
 };
 
 function leasesAreOn({ processes }: RaftContext): boolean {
-  for (const { config } of processes) if (config.readMode === "lease") return true;
-  return false;
+  return processes.some(({ config }) => config.readMode === "lease");
 }

@@ -61,7 +61,7 @@ function watchApplied(context: RaftContext, withApplication: boolean): Monitor<R
     else if (known.entry === null) {
       known.entry = entry;
       known.member = process.id;
-    } else if (known.entry !== entry && !sameEntry(known.entry, entry))
+    } else if (!sameEntry(known.entry, entry))
       context.violate(
         `at index ${index}, ${process.id} applies ${describeEntry(entry)}, but ${known.member} applied ${describeEntry(known.entry)}`,
         { index, members: [known.member, process.id], entries: [known.entry, entry] },
@@ -103,16 +103,14 @@ function watchApplied(context: RaftContext, withApplication: boolean): Monitor<R
     onStep(process, before, after) {
       const known = compared[process.index] ?? 0;
       if (after.lastApplied === known && after.application === before.application) return;
-      const end = after.lastApplied;
       // Entries that were compacted in this step, or came with a snapshot, are compared only by the application's
       // state.
-      for (let index = Math.max(known, after.log.prevIndex) + 1; index <= end; index++) {
+      for (let index = Math.max(known, after.log.prevIndex) + 1; index <= after.lastApplied; index++) {
         const entry = entryAt(after.log, index);
         if (entry !== undefined) compareEntry(process, index, entry);
       }
-      if (end === after.lastApplied) compareApplication(process, after);
-      else if (before.lastApplied <= end) compareApplication(process, before);
-      compared[process.index] = end;
+      compareApplication(process, after);
+      compared[process.index] = after.lastApplied;
     },
   };
 }

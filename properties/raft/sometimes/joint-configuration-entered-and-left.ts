@@ -10,9 +10,8 @@ export const jointConfigurationEnteredAndLeft: RaftProperty = {
     concerns: { changes: ["configurations"] },
     onStep(_process, before, after) {
       if (after.configurations === before.configurations || after.role !== "leader") return;
-      const { configurations } = after;
-      if (configurations.length < 2 || isJoint(inForce(after))) return;
-      if (isJoint(configurations[configurations.length - 2]!.configuration)) context.reach();
+      const previous = after.configurations.at(-2);
+      if (previous !== undefined && isJoint(previous.configuration) && !isJoint(inForce(after))) context.reach();
     },
   }),
 };
