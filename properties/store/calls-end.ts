@@ -37,7 +37,6 @@ export const callsEnd: StoreProperty = {
     let succeeded = false;
 
     return {
-      concerns: { changes: [], messages: [], notes: [] },
       onRequest(process, id, body) {
         if (!("session" in body)) return;
         const { kind, session } = body;

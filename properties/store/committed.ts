@@ -1,7 +1,7 @@
 import { at } from "../../models/kernel/index.ts";
 import type { Revision, StoreState } from "../../models/store/types.ts";
 import { CommittedEvents } from "../../src/engine/checkers/committed-events.ts";
-import { sharedByRun } from "./shared.ts";
+import { sharedByRun } from "../../src/engine/checkers/shared-monitor.ts";
 
 /** The committed history of a run, taken from the first member that applies each command. */
 export class CommittedHistory {

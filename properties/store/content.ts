@@ -1,6 +1,6 @@
 /** Functions that read the content of a store, for properties. They share no code with the model's. */
-import { mapDifference } from "../../models/kernel/index.ts";
-import type { Key, KeyValue, Lease, StoreState } from "../../models/store/types.ts";
+import { mapDifference, mapEach } from "../../models/kernel/index.ts";
+import type { Key, KeyRange, KeyValue, Lease, StoreState } from "../../models/store/types.ts";
 import { currentLeader, inForce, isQuorum } from "../raft/quorum.ts";
 import type { Member as RaftMember } from "../raft/raft-property.ts";
 import type { StoreLedger } from "./ledger.ts";
@@ -10,6 +10,16 @@ import { membersOf, raftViewOf, type StoreContext } from "./store-property.ts";
 export function liveVersion(versions: readonly KeyValue[] | undefined): KeyValue | null {
   const last = versions === undefined ? undefined : versions[versions.length - 1];
   return last === undefined || last.version === 0 ? null : last;
+}
+
+/** The keys that exist in a range, in order, each with its current version. The range defaults to all keys. */
+export function liveKeys({ keys }: StoreState, range?: KeyRange): (readonly [Key, KeyValue])[] {
+  const found: (readonly [Key, KeyValue])[] = [];
+  mapEach(keys, range?.key ?? "", range?.rangeEnd ?? null, (versions, key) => {
+    const kv = liveVersion(versions);
+    if (kv !== null) found.push([key, kv]);
+  });
+  return found;
 }
 
 /** Callbacks for the keys and leases that differ between two contents of a store. */

@@ -1,6 +1,6 @@
-import { type Micros, mapEach } from "../../models/kernel/index.ts";
+import type { Micros } from "../../models/kernel/index.ts";
 import type { Key, Lease, LeaseId } from "../../models/store/types.ts";
-import { liveVersion } from "./content.ts";
+import { liveKeys } from "./content.ts";
 import { driftBoundOf, leaseLedgerOf } from "./lease-ledger.ts";
 import type { Member, StoreContext, StoreProperty } from "./store-property.ts";
 
@@ -50,24 +50,15 @@ function checkKeys(
   { id }: Lease,
   deleted: readonly { readonly key: Key; readonly lease: LeaseId }[],
 ): void {
-  for (const { key, lease } of deleted)
-    if (lease !== id) {
-      context.violate(
-        `the end of lease ${id} deletes "${key}", which is ${lease === 0 ? "on no lease" : `on ${lease}`}`,
-        {
-          lease: id,
-          key,
-          attachedTo: lease,
-        },
-      );
-      return;
-    }
+  const foreign = deleted.find(({ lease }) => lease !== id);
+  if (foreign === undefined) return;
+  const { key, lease } = foreign;
+  const place = lease === 0 ? "on no lease" : `on ${lease}`;
+  context.violate(`the end of lease ${id} deletes "${key}", which is ${place}`, { lease: id, key, attachedTo: lease });
 }
 
 /** Looks at the keys themselves, because a lease's own list of its keys may be incomplete. */
 function checkNoKeyIsLeft(context: StoreContext, id: LeaseId, { state }: Member): void {
-  mapEach(state.raft.application.keys, "", null, (versions, key) => {
-    if (liveVersion(versions)?.lease === id)
-      context.violate(`lease ${id} is gone, and its key "${key}" is not`, { lease: id, key });
-  });
+  for (const [key, { lease }] of liveKeys(state.raft.application))
+    if (lease === id) context.violate(`lease ${id} is gone, and its key "${key}" is not`, { lease: id, key });
 }

@@ -61,9 +61,7 @@ class LoggedTimes {
   }
 
   #set(id: LeaseId, index: Index, times: LeaseTimes | undefined): void {
-    const versions = this.#versions.get(id) ?? [];
-    versions.push({ index, times });
-    this.#versions.set(id, versions);
+    this.#versions.getOrInsert(id, []).push({ index, times });
   }
 }
 

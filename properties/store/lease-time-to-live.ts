@@ -1,7 +1,7 @@
-import { type Micros, mapEach, mapGet } from "../../models/kernel/index.ts";
-import type { Key, LeaseId } from "../../models/store/types.ts";
+import { type Micros, mapGet } from "../../models/kernel/index.ts";
+import type { LeaseId } from "../../models/store/types.ts";
 import { findMismatch } from "../../src/engine/checkers/mismatch.ts";
-import { liveVersion } from "./content.ts";
+import { liveKeys } from "./content.ts";
 import { auditMembers, type MemberStep, ownAnswers } from "./steps.ts";
 import type { MemberState, StoreProperty } from "./store-property.ts";
 
@@ -30,10 +30,7 @@ function check(step: MemberStep): string | null {
 function describeLease({ raft, server }: MemberState, id: LeaseId, now: Micros) {
   const lease = mapGet(raft.application.leases, String(id));
   if (lease === undefined) return { grantedTtlUs: 0, ttlUs: -1, keys: [] };
-  const keys: Key[] = [];
-  mapEach(raft.application.keys, "", null, (versions, key) => {
-    if (liveVersion(versions)?.lease === id) keys.push(key);
-  });
+  const keys = liveKeys(raft.application).flatMap(([key, kv]) => (kv.lease === id ? [key] : []));
   const clock = server.lessor.clocks.find((one) => one.id === id);
   return { grantedTtlUs: lease.ttlUs, ttlUs: clock === undefined ? null : Math.max(0, clock.expiresAt - now), keys };
 }

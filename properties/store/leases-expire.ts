@@ -26,11 +26,7 @@ export const leasesExpire: StoreProperty = {
       }
       return null;
     }
-    return ledger.feed.with({
-      concerns: { changes: [], messages: [], notes: [] },
-      pending,
-      pendingBeforeProbes: pending,
-    });
+    return ledger.feed.with({ pending, pendingBeforeProbes: pending });
   },
 };
 

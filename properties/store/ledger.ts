@@ -5,13 +5,13 @@ import type { Command, Revision } from "../../models/store/types.ts";
 import { type CallListener, HistoryRecorder, type RecordedCall } from "../../src/engine/checkers/history-recorder.ts";
 import { type StoreModelState, type StoreOp, storeModel } from "../../src/engine/checkers/models/store.ts";
 import type { Monitor } from "../../src/engine/checkers/property.ts";
+import { SharedMonitor, sharedByRun } from "../../src/engine/checkers/shared-monitor.ts";
 import { Witness } from "../../src/engine/checkers/witness.ts";
 import { entryAt } from "../raft/log.ts";
 import { explainAnswer } from "./answers.ts";
 import { STORE_CALLS } from "./calls.ts";
 import { COMMANDS } from "./commands.ts";
-import { FedOnce, sharedByRun } from "./shared.ts";
-import type { Member, MemberState, StoreContext, StoreProcess } from "./store-property.ts";
+import type { MemberState, StoreContext, StoreProcess } from "./store-property.ts";
 
 /** A command that some member has applied. */
 export interface AppliedCommand {
@@ -36,6 +36,7 @@ export interface LedgerListener extends CallListener<StoreOp> {
  */
 export class StoreLedger {
   readonly recorder: HistoryRecorder<StoreWorldTypes, StoreOp>;
+  readonly feed: SharedMonitor<StoreWorldTypes>;
   /** The order in which the members have applied the commands. */
   readonly witness = new Witness<StoreModelState, StoreOp>(storeModel, explainAnswer);
   /** The highest log index that any member of the store has applied. */
@@ -56,7 +57,6 @@ export class StoreLedger {
     unknown: new Listeners<RecordedCall<StoreOp>>(),
     applied: new Listeners<AppliedCommand>(),
   };
-  readonly #fed: FedOnce;
 
   constructor() {
     this.recorder = new HistoryRecorder<StoreWorldTypes, StoreOp>(STORE_CALLS, {
@@ -65,7 +65,7 @@ export class StoreLedger {
       never: (call) => this.#listeners.never.tell(call),
       unknown: (call) => this.#listeners.unknown.tell(call),
     });
-    this.#fed = new FedOnce({
+    this.feed = new SharedMonitor<StoreWorldTypes>({
       concerns: { changes: ["lastApplied", "sessions"], messages: STORE_CALLS.messages, notes: [] },
       onSend: (process, to, message) => this.recorder.onSend(process, to, message),
       onStep: (process, before, after, input) => {
@@ -88,7 +88,7 @@ export class StoreLedger {
     this.#listeners.never.add(listener.never?.bind(listener));
     this.#listeners.unknown.add(listener.unknown?.bind(listener));
     this.#listeners.applied.add(listener.applied?.bind(listener));
-    return this.#fed.with(own);
+    return this.feed.with(own);
   }
 
   /** The content of a sequential store after all applied commands. */
@@ -116,19 +116,18 @@ export class StoreLedger {
       // An entry that this step has compacted is still in the log before it.
       const entry = entryAt(after.raft.log, index) ?? entryAt(before.raft.log, index);
       if (entry === undefined) this.incomplete = true;
-      this.#put(process as Member, after, index, entry);
+      this.#put(process, after, index, entry);
     }
     this.upTo = end;
   }
 
-  #put(process: Member, { raft }: MemberState, index: Index, entry: Entry | undefined): void {
+  #put({ id: member }: StoreProcess, { raft }: MemberState, index: Index, entry: Entry | undefined): void {
     const command = entry === undefined ? null : commandOf(entry);
     if (command !== null && command.op.kind !== "leaseCheckpoint")
       this.witness.append(command.id, { request: command.op, response: null });
     const { revision } = this.witness.latest;
     this.#revisions[index] = revision;
     if (entry === undefined || command === null) return;
-    const { id: member } = process;
     const applied = { index, term: entry.term, command, member, memberTerm: raft.currentTerm, revision };
     this.#commands[index] = applied;
     if (!this.#places.has(command.id)) this.#places.set(command.id, applied);

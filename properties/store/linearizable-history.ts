@@ -102,7 +102,6 @@ export const linearizableWithin = (bounds: SearchBounds): StoreProperty => ({
         unknown: end,
       },
       {
-        concerns: { changes: [], messages: [], notes: [] },
         atEnd() {
           if (unexplained !== null) search(unexplained, null);
         },

@@ -50,8 +50,8 @@ export const lockExclusive: StoreProperty = {
     function claim(client: ProcessId, name: Key, { id, validUntil }: HeldLease, localAt: Micros): void {
       if (isVoid(id)) return;
       const trueAt = context.now();
-      const overstays = localAt >= validUntil;
-      const rivals = claims.get(name) ?? new Map<LeaseId, Claim>();
+      const own: Claim = { client, lease: id, validUntil, localAt, trueAt, overstays: localAt >= validUntil };
+      const rivals = claims.getOrInsert(name, new Map());
       for (const [lease, rival] of rivals) {
         if (lease === id) continue;
         if (isOver(rival, trueAt) || isVoid(lease)) {
@@ -61,11 +61,10 @@ export const lockExclusive: StoreProperty = {
         context.violate(`${rival.client} and ${client} both hold "${name}", by leases ${lease} and ${id}`, {
           lock: name,
           first: rival,
-          second: { client, lease: id, validUntil, localAt, trueAt, overstays },
+          second: own,
         });
       }
-      rivals.set(id, { client, lease: id, validUntil, localAt, trueAt, overstays });
-      claims.set(name, rivals);
+      rivals.set(id, own);
     }
 
     return ledger.feed.with({

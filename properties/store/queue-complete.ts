@@ -1,8 +1,8 @@
 import type { ClientRequest } from "../../models/client/types.ts";
-import { mapEach, type RequestId } from "../../models/kernel/index.ts";
+import type { RequestId } from "../../models/kernel/index.ts";
 import type { Key, StoreState } from "../../models/store/types.ts";
 import { QueueChecker } from "../../src/engine/checkers/queue.ts";
-import { finalContent, liveVersion } from "./content.ts";
+import { finalContent, liveKeys } from "./content.ts";
 import { storeLedgerOf } from "./ledger.ts";
 import { OtherWrites, under } from "./other-writes.ts";
 import type { StoreProperty } from "./store-property.ts";
@@ -27,11 +27,7 @@ export const queueComplete: StoreProperty = {
     const others = new OtherWrites("enqueue", "dequeue");
 
     function checkerOf(queue: Key): QueueChecker {
-      const known = queues.get(queue);
-      if (known !== undefined) return known;
-      const checker = new QueueChecker();
-      queues.set(queue, checker);
-      return checker;
+      return queues.getOrInsertComputed(queue, () => new QueueChecker());
     }
 
     function report(queue: Key, wrong: string | null, where: string): void {
@@ -39,56 +35,46 @@ export const queueComplete: StoreProperty = {
       context.violate(`queue ${queue}, ${where}: ${wrong}`, { queue });
     }
 
-    return ledger.monitor(
-      {},
-      {
-        concerns: { changes: [], messages: [], notes: [] },
-        onRequest({ id: client }, id, body) {
-          if (!("session" in body)) return;
-          others.take(body);
-          if (body.kind !== "enqueue" && body.kind !== "dequeue") return;
-          if (body.kind === "enqueue") checkerOf(body.queue).add(body.value);
-          open.set(id, { client, work: body });
-        },
-        onReply({ id: client }, id, response) {
-          const known = open.get(id);
-          if (known === undefined || response.kind !== "done") return;
-          open.delete(id);
-          const { work } = known;
-          const checker = checkerOf(work.queue);
-          const { outcome, result } = response;
-          if (work.kind === "enqueue") {
-            if (outcome === "ok") checker.acknowledge(work.value);
-            else if (outcome === "failed") checker.refuse(work.value);
-          } else if (outcome === "unknown") checker.maybeTakeOut(typeof result === "string" ? result : null);
-          else if (outcome === "ok" && typeof result === "string")
-            report(work.queue, checker.takeOut(result), `dequeue by ${client} (${id})`);
-        },
-        onCrash({ id: crashed }) {
-          for (const [id, { client, work }] of open) {
-            if (client !== crashed) continue;
-            open.delete(id);
-            if (work.kind === "dequeue") checkerOf(work.queue).maybeTakeOut(null);
-          }
-        },
-        atEnd() {
-          const final = finalContent(context, ledger);
-          if (final === null) return;
-          for (const { work } of open.values()) if (work.kind === "dequeue") checkerOf(work.queue).maybeTakeOut(null);
-          for (const [queue, checker] of queues)
-            report(queue, checker.end(valuesOf(final.content, queue)), `at the end at ${final.member}`);
-        },
+    return ledger.feed.with({
+      onRequest({ id: client }, id, body) {
+        if (!("session" in body)) return;
+        others.take(body);
+        if (body.kind !== "enqueue" && body.kind !== "dequeue") return;
+        if (body.kind === "enqueue") checkerOf(body.queue).add(body.value);
+        open.set(id, { client, work: body });
       },
-    );
+      onReply({ id: client }, id, response) {
+        const known = open.get(id);
+        if (known === undefined || response.kind !== "done") return;
+        open.delete(id);
+        const { work } = known;
+        const checker = checkerOf(work.queue);
+        const { outcome, result } = response;
+        if (work.kind === "enqueue") {
+          if (outcome === "ok") checker.acknowledge(work.value);
+          else if (outcome === "failed") checker.refuse(work.value);
+        } else if (outcome === "unknown") checker.maybeTakeOut(typeof result === "string" ? result : null);
+        else if (outcome === "ok" && typeof result === "string")
+          report(work.queue, checker.takeOut(result), `dequeue by ${client} (${id})`);
+      },
+      onCrash({ id: crashed }) {
+        for (const [id, { client, work }] of open) {
+          if (client !== crashed) continue;
+          open.delete(id);
+          if (work.kind === "dequeue") checkerOf(work.queue).maybeTakeOut(null);
+        }
+      },
+      atEnd() {
+        const final = finalContent(context, ledger);
+        if (final === null) return;
+        for (const { work } of open.values()) if (work.kind === "dequeue") checkerOf(work.queue).maybeTakeOut(null);
+        for (const [queue, checker] of queues)
+          report(queue, checker.end(valuesOf(final.content, queue)), `at the end at ${final.member}`);
+      },
+    });
   },
 };
 
 function valuesOf(content: StoreState, queue: Key): string[] {
-  const found: string[] = [];
-  const { key: from, rangeEnd } = under(queue);
-  mapEach(content.keys, from, rangeEnd, (versions) => {
-    const kv = liveVersion(versions);
-    if (kv !== null) found.push(kv.value);
-  });
-  return found;
+  return liveKeys(content, under(queue)).map(([, { value }]) => value);
 }

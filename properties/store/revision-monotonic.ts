@@ -34,33 +34,30 @@ export const revisionMonotonic: StoreProperty = {
       else told[index] = response.revision;
     }
 
-    return ledger.monitor(
-      {},
-      {
-        concerns: { changes: ["application"], messages: ["answer"], notes: [] },
-        onBoot(process) {
-          if (!isMember(process)) return;
-          const onDisk = revisionOnDisk(process);
-          const { revision } = process.state.raft.application;
-          if (revision >= onDisk) return;
-          context.violate(`${process.id} starts at revision ${revision}, but revision ${onDisk} is on its disk`, {
-            member: process.id,
-            revision,
-            onDisk,
-          });
-        },
-        onStep({ id }, before, after) {
-          if (after.kind !== "member") return;
-          const old = (before as MemberState).raft.application.revision;
-          const now = after.raft.application.revision;
-          if (now < old)
-            context.violate(`${id} goes back from revision ${old} to ${now}`, { member: id, from: old, to: now });
-        },
-        onSend(process, _to, message) {
-          if (message.kind === "answer" && isMember(process)) tell(process, message.id, message.response);
-        },
+    return ledger.feed.with({
+      concerns: { changes: ["application"], messages: ["answer"], notes: [] },
+      onBoot(process) {
+        if (!isMember(process)) return;
+        const onDisk = revisionOnDisk(process);
+        const { revision } = process.state.raft.application;
+        if (revision >= onDisk) return;
+        context.violate(`${process.id} starts at revision ${revision}, but revision ${onDisk} is on its disk`, {
+          member: process.id,
+          revision,
+          onDisk,
+        });
       },
-    );
+      onStep({ id }, before, after) {
+        if (after.kind !== "member") return;
+        const old = (before as MemberState).raft.application.revision;
+        const now = after.raft.application.revision;
+        if (now < old)
+          context.violate(`${id} goes back from revision ${old} to ${now}`, { member: id, from: old, to: now });
+      },
+      onSend(process, _to, message) {
+        if (message.kind === "answer" && isMember(process)) tell(process, message.id, message.response);
+      },
+    });
   },
 };
 

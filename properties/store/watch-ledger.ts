@@ -1,9 +1,10 @@
+import type { StoreWorldTypes } from "../../models/client/types.ts";
 import type { ProcessId, RequestId } from "../../models/kernel/index.ts";
 import type { Revision, WatchCreate, WatchId, WatchResponse } from "../../models/store/types.ts";
+import { SharedMonitor, sharedByRun } from "../../src/engine/checkers/shared-monitor.ts";
 import { WatchChecker, type WatchGuarantee } from "../../src/engine/checkers/watch.ts";
 import { BoundedMap } from "../../src/engine/simulator/bounded-map.ts";
 import { type CommittedHistory, committedHistoryOf } from "./committed.ts";
-import { FedOnce, sharedByRun } from "./shared.ts";
 import {
   type Client,
   type ClientState,
@@ -87,7 +88,7 @@ export interface WatchListener {
  */
 export class WatchLedger {
   readonly history: CommittedHistory;
-  readonly feed: FedOnce;
+  readonly feed: SharedMonitor<StoreWorldTypes>;
   readonly #works = new Map<RequestId, WatchWork>();
   readonly #streams = new BoundedMap<WatchId, WatchStream>(STREAMS_MAX);
   readonly #contexts = new Map<WatchGuarantee, StoreContext>();
@@ -95,7 +96,7 @@ export class WatchLedger {
 
   constructor(context: StoreContext) {
     this.history = committedHistoryOf(context);
-    this.feed = new FedOnce({
+    this.feed = new SharedMonitor<StoreWorldTypes>({
       concerns: { changes: ["application", "watches"], messages: ["watchCreate", "watchResponse"] },
       onBoot: (process) => {
         if (isMember(process)) this.history.take(process.state.raft.application);
@@ -251,4 +252,4 @@ function openedBy(stream: WatchStream, revision: Revision, compactRevision: Revi
  * Returns the tracker that compares the events of all watches with the committed history. All monitors of a run share
  * it.
  */
-export const watchLedgerOf = sharedByRun((context) => new WatchLedger(context));
+export const watchLedgerOf = sharedByRun((context: StoreContext) => new WatchLedger(context));

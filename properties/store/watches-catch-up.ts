@@ -24,7 +24,6 @@ export const watchesCatchUp: StoreProperty = {
     /** The watches that applications have asked for and that have not been answered, with their clients. */
     const asked = new Map<RequestId, Client>();
     return ledger.feed.with({
-      concerns: { changes: [], messages: [], notes: [] },
       onRequest(process, id, body) {
         if (body.kind === "watch" && isClient(process)) asked.set(id, process);
       },
@@ -63,18 +62,13 @@ function firstForgotten(asked: ReadonlyMap<RequestId, Client>): string | null {
 function firstBehind(context: StoreContext, ledger: WatchLedger, target: Revision): string | null {
   for (const process of context.processes) {
     if (process.status !== "up" || !isClient(process)) continue;
-    const behind = firstBehindOf(process, ledger, target);
-    if (behind !== null) return behind;
-  }
-  return null;
-}
-
-function firstBehindOf({ id, state }: Client, ledger: WatchLedger, target: Revision): string | null {
-  for (const { work, endpoint } of state.watches) {
-    const audit = ledger.work(work)?.audit;
-    if (audit === undefined) continue;
-    const revision = audit.firstUntold(target);
-    if (revision > 0) return `watch ${work} of ${id}, now at ${endpoint}, has not been told of revision ${revision}`;
+    const { id, state } = process;
+    for (const { work, endpoint } of state.watches) {
+      const audit = ledger.work(work)?.audit;
+      if (audit === undefined) continue;
+      const revision = audit.firstUntold(target);
+      if (revision > 0) return `watch ${work} of ${id}, now at ${endpoint}, has not been told of revision ${revision}`;
+    }
   }
   return null;
 }

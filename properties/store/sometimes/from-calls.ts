@@ -3,8 +3,6 @@ import type { Monitor } from "../../../src/engine/checkers/property.ts";
 import { type LedgerListener, type StoreLedger, storeLedgerOf } from "../ledger.ts";
 import type { StoreContext, StoreProperty } from "../store-property.ts";
 
-const NOTHING: Monitor<StoreWorldTypes> = { concerns: { changes: [], messages: [], notes: [] } };
-
 /**
  * Creates a `sometimes` property for a situation that is detected in clients' calls and applied commands, or by
  * additional monitor hooks (`own`).
@@ -21,7 +19,7 @@ export function callSituation(
     monitor(context) {
       const ledger = storeLedgerOf(context);
       const { own, ...listener } = listen(context, ledger);
-      return ledger.monitor(listener, own ?? NOTHING);
+      return ledger.monitor(listener, own);
     },
   };
 }

@@ -10,9 +10,7 @@ export const twoLeadersWhileRead = callSituation(
   (context) => ({
     returned({ op }) {
       if (!isReadRequest(op.request) || isSerializable(op.request)) return;
-      let leading = 0;
-      for (const process of context.processes) if (isLeading(process)) leading++;
-      if (leading > 1) context.reach();
+      if (context.processes.filter(isLeading).length > 1) context.reach();
     },
   }),
 );

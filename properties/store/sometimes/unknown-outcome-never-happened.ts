@@ -13,7 +13,6 @@ export const unknownOutcomeNeverHappened = callSituation(
         if (!isReadRequest(op.request)) unknown.push(id);
       },
       own: {
-        concerns: { changes: [], messages: [], notes: [] },
         atEnd() {
           if (unknown.some((id) => ledger.placeOf(id) === undefined)) context.reach();
         },
