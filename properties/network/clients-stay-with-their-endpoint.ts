@@ -73,7 +73,7 @@ function whyNot(after: ProxyState, known: Map<string, Visits>, beginning: Beginn
   }
   const seconds = spec.sessionAffinityConfig?.clientIP?.timeoutSeconds ?? AFFINITY_SECONDS;
   const endpoint = endpointOf(target);
-  const visits = known.get(key) ?? { service, portName, times: new Map<string, Micros>(), latest: "" };
+  const visits = known.getOrInsert(key, { service, portName, times: new Map(), latest: "" });
   const isFresh = (at: Micros | undefined) => at !== undefined && flow.at - at < seconds * 1_000_000;
   const rule = ruleOf(after, service, portName);
   const usable = (isLocalOnly ? rule?.local : rule?.cluster) ?? [];
@@ -82,7 +82,6 @@ function whyNot(after: ProxyState, known: Map<string, Visits>, beginning: Beginn
   const hasVisited = isFresh(times.get(endpoint));
   times.set(endpoint, flow.at);
   visits.latest = endpoint;
-  known.set(key, visits);
   return isBound && !hasVisited
     ? `${flow.tuple.source} to ${endpoint}, but it used ${latest} of ${service} less than ${seconds} s ago`
     : null;

@@ -1,9 +1,7 @@
 import type { Service } from "../../models/machinery/kinds/index.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { clusterLedgerOf } from "../cluster/ledger.ts";
-import { isMarked, type Marked, markedIn } from "./ranges.ts";
-
-const RANGES = "/registry/ranges/";
+import { isMarked, type Marked, markedIn, RANGES } from "./ranges.ts";
 
 /**
  * Checks that a service's cluster IP and node ports stay marked as allocated, because otherwise another service could

@@ -2,12 +2,11 @@ import type { NodeIpamConfig } from "../../models/controllers/node-ipam/index.ts
 import { mapEntries, mapGet, type OrderedMap } from "../../models/kernel/index.ts";
 import type { Node, Service } from "../../models/machinery/kinds/index.ts";
 import { blockAt, cidrOf, cidrsOverlap, parseCidrSloppy } from "../../models/machinery/net/index.ts";
-import type { ClusterContext, ClusterProperty } from "../cluster/cluster-property.ts";
-import { isMember } from "../cluster/cluster-property.ts";
+import { type ClusterContext, type ClusterProperty, isMember } from "../cluster/cluster-property.ts";
 import { type ClusterLedger, clusterLedgerOf } from "../cluster/ledger.ts";
 import { controllerIn } from "../controllers/manager-steps.ts";
 import { heldBy } from "./held-is-taken.ts";
-import { markedIn } from "./ranges.ts";
+import { markedIn, RANGES } from "./ranges.ts";
 import { blocksOf } from "./targets.ts";
 
 export const nothingIsLeaked: ClusterProperty = {
@@ -34,7 +33,7 @@ export const nothingIsLeaked: ClusterProperty = {
 };
 
 function rangeLeak(context: ClusterContext, ledger: ClusterLedger, name: string): string | null {
-  const value = latestValue(context, `/registry/ranges/${name}`);
+  const value = latestValue(context, RANGES + name);
   if (value === null) return null;
   const marked = markedIn(value).offsets.size;
   const held = new Set<string>();
@@ -101,7 +100,7 @@ function nodesWithoutBlock(ledger: ClusterLedger): readonly string[] {
  */
 function isExhausted(config: Partial<NodeIpamConfig>, ledger: ClusterLedger): boolean {
   const { clusterCIDR = "10.244.0.0/16", nodeMaskSize = 24, serviceCIDR = "10.96.0.0/12" } = config;
-  const ofNodes = [...ledger.all<Node>("nodes").values()].flatMap(({ object }) => blocksOf(object));
+  const ofNodes = ledger.objects<Node>("nodes").flatMap(blocksOf);
   const used = [...ofNodes, serviceCIDR].flatMap((text) => parseCidrSloppy(text)?.cidr ?? []);
   const cluster = cidrOf(clusterCIDR);
   for (let index = 0; index < 2 ** (nodeMaskSize - cluster.prefix); index++) {

@@ -12,6 +12,9 @@ export interface Marked {
   readonly offsets: ReadonlySet<number>;
 }
 
+/** The prefix of the keys under which the store has the ranges. */
+export const RANGES = "/registry/ranges/";
+
 export function markedIn(value: string): Marked {
   const { range = "", data = "" } = JSON.parse(value) as { readonly range?: string; readonly data?: string };
   return { range, offsets: new Set(onesOf(data)) };

@@ -1,8 +1,10 @@
 import type { Endpoint, EndpointSlice, Pod, Service } from "../../models/machinery/kinds/index.ts";
-import { SERVICE_NAME_LABEL, SLICE_MANAGED_BY_LABEL } from "../../models/machinery/well-known.ts";
+import { serviceOfSlice } from "../cluster/address-rows.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { type ClusterLedger, clusterLedgerOf } from "../cluster/ledger.ts";
-import { isDeleting, isReady, isTerminal, keyOf, namespaceOf } from "../cluster/objects.ts";
+import { isDeleting, isReady, isTerminal, keyOf } from "../cluster/objects.ts";
+import { isReadyEndpoint } from "./targets.ts";
+import { isManaged } from "./wanted-endpoints.ts";
 
 /**
  * How many stored versions of a pod, beginning with the latest, are searched for one that justifies listing the pod as
@@ -31,11 +33,11 @@ export const readyEndpointsAreReadyPods: ClusterProperty = {
     });
     ledger.on<EndpointSlice>("endpointslices", ({ key, before, after, revision }) => {
       if (after === null) return;
-      const service = serviceOf(ledger, key, after);
+      const service = serviceOf(ledger, after);
       if (service === null || published.has(keyOf(service))) return;
-      const known = new Set((before?.endpoints ?? []).filter(isSaidReady).map(nameOf));
+      const known = new Set((before?.endpoints ?? []).filter(isReadyEndpoint).map(nameOf));
       for (const endpoint of after.endpoints ?? []) {
-        if (!isSaidReady(endpoint) || known.has(nameOf(endpoint))) continue;
+        if (!isReadyEndpoint(endpoint) || known.has(nameOf(endpoint))) continue;
         const why = whyNot(ledger, endpoint, revision);
         if (why !== null) context.violate(`slice ${key} has ${nameOf(endpoint)} as ready, but ${why}`, { revision });
       }
@@ -43,10 +45,6 @@ export const readyEndpointsAreReadyPods: ClusterProperty = {
     return ledger.with();
   },
 };
-
-function isSaidReady({ conditions }: Endpoint): boolean {
-  return conditions?.ready !== false;
-}
 
 function nameOf({ addresses, targetRef }: Endpoint): string {
   return `${addresses[0] ?? ""} of pod ${targetRef?.namespace ?? ""}/${targetRef?.name ?? ""} (${targetRef?.uid ?? ""})`;
@@ -56,10 +54,8 @@ function nameOf({ addresses, targetRef }: Endpoint): string {
  * Returns the service of a slice if the EndpointSlice controller manages the slice, and otherwise null. Other managers
  * may fill their slices as they like.
  */
-function serviceOf(ledger: ClusterLedger, key: string, { metadata }: EndpointSlice): Service | null {
-  if (metadata.labels?.[SLICE_MANAGED_BY_LABEL] !== "endpointslice-controller.k8s.io") return null;
-  const name = metadata.labels[SERVICE_NAME_LABEL] ?? "";
-  return ledger.get<Service>("services", `${namespaceOf(key)}/${name}`)?.object ?? null;
+function serviceOf(ledger: ClusterLedger, slice: EndpointSlice): Service | null {
+  return isManaged(slice) ? (ledger.get<Service>("services", serviceOfSlice(slice))?.object ?? null) : null;
 }
 
 function whyNot(ledger: ClusterLedger, { addresses, targetRef }: Endpoint, revision: number): string | null {

@@ -25,9 +25,7 @@ export const repairsWaitForServices: ClusterProperty = {
         if (after.kind !== "apiServer" || before.kind !== "apiServer" || before.repairs === after.repairs) return;
         for (const [i, { name, stage }] of after.repairs.entries()) {
           if (stage === before.repairs[i]?.stage) continue;
-          const key = `${id} ${incarnation} ${name}`;
-          const earlier = reads.get(key) ?? [];
-          reads.set(key, earlier);
+          const earlier = reads.getOrInsert(`${id} ${incarnation} ${name}`, []);
           if (stage.kind === "listing" && stage.object !== null) earlier.push(markedIn(JSON.stringify(stage.object)));
           if (stage.kind !== "writing") continue;
           for (const { item } of stage.problems.filter(({ reason }) => reason === "Leaked")) {

@@ -1,7 +1,9 @@
 import { mapEach, mapGet, type ProcessId } from "../../models/kernel/index.ts";
+import type { Informer } from "../../models/machinery/client/types.ts";
 import type { Service } from "../../models/machinery/kinds/index.ts";
 import type {
   NetworkMessage,
+  Packet,
   PacketId,
   TrafficClientState,
   TrafficPlan,
@@ -12,7 +14,7 @@ import type { ProxyState } from "../../models/proxy/types.ts";
 import type { ClusterContext, ClusterProperty } from "../cluster/cluster-property.ts";
 import { keyOfFlow, rulesFor } from "./kernel.ts";
 import { type SliceLedger, sliceLedgerOf } from "./slices.ts";
-import { portFor, serviceOfPlan } from "./targets.ts";
+import { isReadyEndpoint, portFor, serviceOfPlan } from "./targets.ts";
 
 /**
  * Checks that a request to a service fails only for a legitimate reason, as in a real cluster: a link is cut, a process
@@ -35,7 +37,7 @@ export const requestsFailForAReason: ClusterProperty = {
         notes: [],
       },
       onSend(process, _to, message) {
-        if (message.kind === "netPacket") watch.sent(process.id, message.packet.id, message);
+        if (message.kind === "netPacket") watch.sent(process.id, message.packet);
         else if (message.kind === "netDeliver") watch.delivered(message, process.state as ProxyState);
         else if (message.kind === "netReply") watch.replied(message.id, process.state as ProxyState);
         else if (message.kind === "dnsAnswer" && process.state?.kind === "dns" && message.result.code !== "SERVFAIL")
@@ -77,8 +79,6 @@ interface Trace {
   isReplied: boolean;
 }
 
-type Sent = Extract<NetworkMessage, { readonly kind: "netPacket" }>;
-
 class RequestWatch {
   readonly slices: SliceLedger;
   readonly #context: ClusterContext;
@@ -108,7 +108,7 @@ class RequestWatch {
       });
   }
 
-  sent(client: ProcessId, id: PacketId, { packet: { tuple, step } }: Sent): void {
+  sent(client: ProcessId, { id, tuple, step }: Packet): void {
     if (step === "close") return;
     const trace = { id, isNew: step === "open", address: null, versions: null, isReplied: false };
     this.#byPacket.set(id, trace);
@@ -175,7 +175,7 @@ class RequestWatch {
     const known = this.slices.ledger.changeUpTo("services", service, services)?.after as Service | null | undefined;
     if (known == null || known.spec.type === "ExternalName") return false;
     if (known.spec.clusterIP !== "None") return (known.spec.clusterIP ?? "") !== "";
-    return this.slices.endpointsAt(service, slices)?.some(({ conditions }) => conditions?.ready !== false) ?? false;
+    return this.slices.endpointsAt(service, slices)?.some(isReadyEndpoint) ?? false;
   }
 
   #rejected(
@@ -189,17 +189,13 @@ class RequestWatch {
     const known = this.slices.ledger.changeUpTo("services", service, services)?.after as Service | null | undefined;
     const port = known == null ? null : portFor(known, tuple, plan.target.kind === "node");
     if (port === null) return;
-    const ready = this.slices.endpointsAt(service, slices, port.name ?? "")?.find(isReady);
+    const ready = this.slices.endpointsAt(service, slices, port.name ?? "")?.find(isReadyEndpoint);
     if (ready !== undefined)
       this.#context.violate(
         `${request} was refused by ${network}, which had ${ready.addresses.join()} as a ready endpoint`,
         { ...versions },
       );
   }
-}
-
-function isReady({ conditions }: { readonly conditions?: { readonly ready?: boolean } }): boolean {
-  return conditions?.ready !== false;
 }
 
 function flowOf(client: ProcessId, { protocol, sourcePort, destination, destinationPort }: Tuple): string {
@@ -218,9 +214,7 @@ function askedBy({ pending }: TrafficClientState, number: number): PacketId {
   return id;
 }
 
-type Informers = readonly { readonly spec: { readonly resource: string }; readonly resourceVersion: string }[];
-
-function versionsOf(informers: Informers): NameVersions {
+function versionsOf(informers: readonly Informer[]): NameVersions {
   const of = (name: string) => Number(informers.find(({ spec }) => spec.resource === name)?.resourceVersion ?? 0);
   return { services: of("services"), slices: of("endpointslices"), namespaces: of("namespaces") };
 }

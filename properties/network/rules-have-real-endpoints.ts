@@ -42,10 +42,8 @@ interface Known {
 function check(context: ClusterContext, slices: SliceLedger, id: string, before: ProxyState, after: ProxyState) {
   const { kernel, syncedVersions } = after;
   const known = new Map<string, Known | undefined>();
-  const knownOf = (service: string): Known | undefined => {
-    if (!known.has(service)) known.set(service, knownAt(slices, service, syncedVersions.slices));
-    return known.get(service);
-  };
+  const knownOf = (service: string) =>
+    known.getOrInsertComputed(service, () => knownAt(slices, service, syncedVersions.slices));
   const at = { version: syncedVersions.slices };
   mapEach(kernel.rules, "", null, (rules, service) => {
     const endpoints = knownOf(service);
@@ -120,7 +118,7 @@ function knownAt(slices: SliceLedger, service: string, version: number): Known |
     if (isServing) serving.add(address);
     if (!isReady && !isServing) continue;
     const usable = isReady ? ready : leaving;
-    usable.set(address, [...(usable.get(address) ?? []), targetRef?.uid ?? ""]);
+    usable.getOrInsert(address, []).push(targetRef?.uid ?? "");
   }
   return { usable: new Map([...leaving, ...ready]), serving };
 }

@@ -1,9 +1,8 @@
-import type { Endpoint, Service } from "../../models/machinery/kinds/index.ts";
+import type { Service } from "../../models/machinery/kinds/index.ts";
 import type { TrafficClientState, TrafficPlan, TrafficResult } from "../../models/network/types.ts";
 import type { ClusterContext, ClusterProperty } from "../cluster/cluster-property.ts";
-import { clusterLedgerOf } from "../cluster/ledger.ts";
 import { type SliceLedger, sliceLedgerOf } from "./slices.ts";
-import { isGuarded, isLocalOnly, isRouted, serviceOfPlan } from "./targets.ts";
+import { isGuarded, isLocalOnly, isReadyEndpoint, isRouted, serviceOfPlan } from "./targets.ts";
 
 /**
  * How many of a client's latest requests to a service must have been answered for the service to count as reachable
@@ -23,7 +22,7 @@ export const servicesAnswer: ClusterProperty = {
   source: "kubernetes, Virtual IPs and Service Proxies; kubernetes#48370, #105657, #19029",
   monitor(context) {
     const slices = sliceLedgerOf(context);
-    return clusterLedgerOf(context).with({
+    return slices.ledger.with({
       pending() {
         for (const { id, status, state } of context.processes) {
           if (status !== "up" || state?.kind !== "trafficClient" || !hasProxies(context, state)) continue;
@@ -53,16 +52,12 @@ function hasProxies({ processes }: ClusterContext, { config }: TrafficClientStat
   return config.networks.every((proxy) => processes.some(({ id, status }) => id === proxy.id && status === "up"));
 }
 
-function isReady({ conditions }: Endpoint): boolean {
-  return conditions?.ready !== false;
-}
-
 /**
  * Returns why a service need not answer, or null: no route leads to a ready endpoint, or `publishNotReadyAddresses`
  * lists a pod as ready although none of its containers may be running.
  */
 function whyExempt(slices: SliceLedger, service: string): string | null {
-  const ready = slices.endpointsOf(service).filter(isReady);
+  const ready = slices.endpointsOf(service).filter(isReadyEndpoint);
   if (!ready.every((endpoint) => isRouted(slices.ledger, endpoint))) return "no route leads to an endpoint";
   const isPublished = slices.ledger.get<Service>("services", service)?.object.spec.publishNotReadyAddresses === true;
   return isPublished && ready.some(({ conditions }) => conditions?.serving === false)
@@ -74,7 +69,7 @@ function whyNot(slices: SliceLedger, { results }: TrafficClientState, plan: Traf
   const service = serviceOfPlan(slices.ledger, plan);
   if (service === null || plan.times > 0) return null;
   const endpoints = slices.endpointsOf(service);
-  const isReachable = endpoints.some(isReady) && whyExempt(slices, service) === null;
+  const isReachable = endpoints.some(isReadyEndpoint) && whyExempt(slices, service) === null;
   const { ledger } = slices;
   if (!isReachable || isLocalOnly(ledger, service, plan) || isGuarded(ledger, service, plan)) return null;
   const last = results.filter((result) => result.plan === plan.name).slice(-ANSWERS);
@@ -83,7 +78,8 @@ function whyNot(slices: SliceLedger, { results }: TrafficClientState, plan: Traf
   const pods = new Set(endpoints.map(({ targetRef }) => targetRef?.uid ?? ""));
   const isHeadless = ledger.get<Service>("services", service)?.object.spec.clusterIP === "None";
   const wrong = last.find((result) => !pods.has(result.pod) && !isOld(result, results, isHeadless));
-  if (wrong !== undefined) return `${describe(wrong)}, which is not an endpoint of ${service}`;
+  if (wrong !== undefined)
+    return `request ${wrong.number} of ${wrong.plan} was answered by pod ${wrong.pod}, which is not an endpoint of ${service}`;
   return last.length < ANSWERS ? `${plan.name} has only ${last.length} results` : null;
 }
 
@@ -97,8 +93,4 @@ function isOld({ tuple, number }: TrafficResult, results: readonly TrafficResult
     (tuple.protocol === "TCP" || isHeadless) &&
     results.some((other) => other.number < number && other.tuple.sourcePort === tuple.sourcePort)
   );
-}
-
-function describe({ number, plan, pod }: TrafficResult): string {
-  return `request ${number} of ${plan} was answered by pod ${pod}`;
 }

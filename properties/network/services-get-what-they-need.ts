@@ -2,9 +2,7 @@ import type { Service, ServiceSpec } from "../../models/machinery/kinds/index.ts
 import { callLedgerOf, keyOfRequest, objectAnswered } from "../cluster/calls.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { heldBy } from "./held-is-taken.ts";
-import { isInStaticBand, type Marked, markedIn } from "./ranges.ts";
-
-const RANGES = "/registry/ranges/";
+import { isInStaticBand, type Marked, markedIn, RANGES } from "./ranges.ts";
 
 /**
  * Checks that a service gets the cluster IP and node ports that its type needs. An address or port that the client did

@@ -1,20 +1,20 @@
 import type { Endpoint, EndpointSlice } from "../../models/machinery/kinds/index.ts";
 import { serviceOfSlice } from "../cluster/address-rows.ts";
 import type { ClusterContext } from "../cluster/cluster-property.ts";
-import { type ClusterLedger, clusterLedgerOf, subMap } from "../cluster/ledger.ts";
+import { type ClusterLedger, clusterLedgerOf } from "../cluster/ledger.ts";
 import { sharedByRun } from "../cluster/shared.ts";
 
 /** Finds the slices of a service at any known revision. */
 export class SliceLedger {
   readonly ledger: ClusterLedger;
-  readonly #keys = new Map<string, Map<string, true>>();
+  readonly #keys = new Map<string, Set<string>>();
 
   constructor(context: ClusterContext) {
     this.ledger = clusterLedgerOf(context);
     this.ledger.on<EndpointSlice>("endpointslices", ({ key, before, after }) => {
       for (const slice of [before, after]) {
         const service = serviceOfSlice(slice);
-        if (service !== "") subMap(this.#keys, service).set(key, true);
+        if (service !== "") this.#keys.getOrInsert(service, new Set()).add(key);
       }
     });
   }
@@ -32,7 +32,7 @@ export class SliceLedger {
     protocol?: string,
   ): readonly Endpoint[] | undefined {
     const endpoints: Endpoint[] = [];
-    for (const key of this.#keys.get(service)?.keys() ?? []) {
+    for (const key of this.#keys.get(service) ?? []) {
       const change = this.ledger.changeUpTo("endpointslices", key, revision);
       if (change === undefined) return undefined;
       const slice = change?.after as EndpointSlice | null | undefined;

@@ -41,6 +41,11 @@ export function ingressOf({ status }: Service): readonly { readonly ip?: string;
   return (status?.loadBalancer as { readonly ingress?: readonly object[] } | undefined)?.ingress ?? [];
 }
 
+/** Whether an endpoint is ready. One without that condition counts as ready. */
+export function isReadyEndpoint({ conditions }: Endpoint): boolean {
+  return conditions?.ready !== false;
+}
+
 /** Returns a node's pod CIDRs. */
 export function blocksOf({ spec }: Node): readonly string[] {
   return spec?.podCIDRs ?? (spec?.podCIDR === undefined || spec.podCIDR === "" ? [] : [spec.podCIDR]);

@@ -5,7 +5,7 @@
 import type { Endpoint, EndpointSlice, Service, ServicePort } from "../../models/machinery/kinds/index.ts";
 import { SERVICE_PROXY_NAME_LABEL } from "../../models/machinery/well-known.ts";
 import { same } from "../cluster/objects.ts";
-import { ingressOf } from "./targets.ts";
+import { ingressOf, isReadyEndpoint } from "./targets.ts";
 
 /** Whether kube-proxy serves a service: it has a cluster IP, and no other proxy is named. */
 export function isProxied({ metadata, spec: { type, clusterIP = "" } }: Service): boolean {
@@ -39,10 +39,9 @@ export function wantedFrontend(service: Service, { name = "", protocol = "TCP", 
 /** An endpoint from an EndpointSlice, together with the `ip:port` at which it serves one port of its service. */
 type Backend = Endpoint & { readonly target: string };
 
-const isReady = ({ conditions }: Endpoint) => conditions?.ready !== false;
 const isServing = ({ conditions }: Endpoint) => conditions?.serving !== false;
 const isTerminating = ({ conditions }: Endpoint) => conditions?.terminating === true;
-const rankOf = (one: Endpoint) => `${+isReady(one)}${+isServing(one)}${+!isTerminating(one)}`;
+const rankOf = (one: Endpoint) => `${+isReadyEndpoint(one)}${+isServing(one)}${+!isTerminating(one)}`;
 
 /**
  * Returns the expected endpoints of a port as `ip:port`: those for the traffic policy Cluster, those for Local, and all
@@ -79,7 +78,7 @@ function backendsIn({ addressType, ports, endpoints }: EndpointSlice, wanted: Se
  * or, if none is ready, those that still serve while they terminate.
  */
 function usableOf<E extends Endpoint>(endpoints: readonly E[], near = (ready: readonly E[]) => ready): readonly E[] {
-  const ready = endpoints.filter(isReady);
+  const ready = endpoints.filter(isReadyEndpoint);
   return ready.length > 0 ? near(ready) : endpoints.filter((one) => isServing(one) && isTerminating(one));
 }
 

@@ -7,7 +7,7 @@ import type { Components } from "../../cluster/components.ts";
 import type { Change } from "../../cluster/ledger.ts";
 import { type Situation, sometimes } from "../../cluster/situation.ts";
 import { sliceLedgerOf } from "../slices.ts";
-import { serviceOfPlan } from "../targets.ts";
+import { isReadyEndpoint, serviceOfPlan } from "../targets.ts";
 
 /**
  * Defines a coverage goal (a situation) that is reached when a process emits the note with the given name. A note is a
@@ -152,7 +152,7 @@ const SITUATIONS: readonly Situation[] = [
           mapEach(after.kernel.rules, "", null, (rules, service) => {
             const endpoints = slices.endpointsOf(service);
             if (endpoints.every(({ hints }) => hints === undefined)) return;
-            const ready = endpoints.filter(({ conditions }) => conditions?.ready !== false);
+            const ready = endpoints.filter(isReadyEndpoint);
             if (rules.some(({ cluster }) => cluster.length > 0 && cluster.length < ready.length)) reach();
           });
         },
@@ -179,7 +179,7 @@ const SITUATIONS: readonly Situation[] = [
       const gone = new Set<string>();
       slices.ledger.on<EndpointSlice>("endpointslices", ({ before, after }) => {
         const service = serviceOfSlice(after ?? before);
-        const isReady = slices.endpointsOf(service).some(({ conditions }) => conditions?.ready !== false);
+        const isReady = slices.endpointsOf(service).some(isReadyEndpoint);
         if (isReady && gone.has(service)) reach();
         if (isReady) had.add(service);
         else if (had.has(service)) gone.add(service);
