@@ -94,6 +94,6 @@ function termsOf(pod: Pod): readonly Partial<PodAffinityTerm>[] {
   return [...podAffinityTermsOf(pod), ...(pod.spec.topologySpreadConstraints ?? [])];
 }
 
-function amountsOf(list: Readonly<Record<string, string | number>> = {}): object {
+export function amountsOf(list: Readonly<Record<string, string | number>> = {}): object {
   return Object.fromEntries(Object.entries(list).map(([name, quantity]) => [name, milliOf(quantity)]));
 }

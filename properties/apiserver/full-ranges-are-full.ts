@@ -2,7 +2,7 @@ import type { Service } from "../../models/machinery/kinds/index.ts";
 import type { Revision } from "../../models/store/types.ts";
 import { callLedgerOf, keyOfRequest } from "../cluster/calls.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
-import { markedIn } from "../network/ranges.ts";
+import { markedIn, RANGES } from "../network/ranges.ts";
 
 /**
  * Checks that a service is refused for a full IP or port range only if the range is full. No other property would
@@ -18,9 +18,8 @@ export const fullRangesAreFull: ClusterProperty = {
     const calls = callLedgerOf(context);
     /** The stored versions of each allocation range, oldest first. */
     const versions = new Map<string, { readonly revision: Revision; readonly value: string }[]>();
-    calls.ledger.onOther("/registry/ranges/", (key, value, revision) => {
-      if (!versions.has(key)) versions.set(key, []);
-      if (value !== null) versions.get(key)!.push({ revision, value });
+    calls.ledger.onOther(RANGES, (key, value, revision) => {
+      if (value !== null) versions.getOrInsert(key, []).push({ revision, value });
     });
     calls.listen({
       resources: ["services"],

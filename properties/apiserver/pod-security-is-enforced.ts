@@ -31,8 +31,6 @@ const PODS: Readonly<Record<string, (object: Value) => Value>> = {
  */
 export const podSecurityIsEnforced: ClusterProperty = {
   id: "apiserver/pod-security-is-enforced",
-  kind: "always",
-  components: ["apiserver"],
   summary:
     "Pod Security refuses a new pod or image exactly if the pod breaks the standard that its namespace enforces, and a namespace exactly if it gets an invalid standard. A new pod or workload is warned of exactly the controls that it breaks.",
   source: "kubernetes concepts, Pod Security Standards; Pod Security Admission",

@@ -87,9 +87,8 @@ function sameButVersion(stored: KubeObject, object: KubeObject): boolean {
  * show the contents of a Secret.
  */
 function differing(stored: KubeObject, object: KubeObject): readonly string[] {
-  const one = stored as unknown as Record<string, unknown>;
-  const two = object as unknown as Record<string, unknown>;
-  return [...new Set([...Object.keys(one), ...Object.keys(two)])]
-    .sort()
-    .filter((field) => !same(one[field], two[field]));
+  const one = stored as unknown as Fields;
+  const two = object as unknown as Fields;
+  const fields = Object.keys({ ...one, ...two }).sort();
+  return fields.filter((field) => !same(one[field], two[field]));
 }

@@ -10,8 +10,6 @@ const MASTERS = ["\x0c", "\x13"].map((type) => `\x55\x04\x0a${type}\x0esystem:ma
 
 export const certificatesNeedPermission: ClusterProperty = {
   id: "apiserver/admission/certificates-need-permission",
-  kind: "always",
-  components: ["apiserver"],
   summary:
     "A certificate request names the user who made it, and cannot ask for an administrator's client certificate. A user may approve or sign it exactly if they may do so for its signer.",
   source:

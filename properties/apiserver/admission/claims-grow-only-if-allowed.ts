@@ -6,8 +6,6 @@ import { checkedBy } from "./writes.ts";
 
 export const claimsGrowOnlyIfAllowed: ClusterProperty = {
   id: "apiserver/admission/claims-grow-only-if-allowed",
-  kind: "always",
-  components: ["apiserver"],
   summary: "The growth of a claim is refused exactly if its storage class is missing or does not allow expansion.",
   source: "kubernetes reference, Admission Control: PersistentVolumeClaimResize",
   ...checkedBy({

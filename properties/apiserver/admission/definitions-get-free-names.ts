@@ -19,8 +19,6 @@ const RIVAL_FIELDS = [
  */
 export const definitionsGetFreeNames: ClusterProperty = {
   id: "apiserver/admission/definitions-get-free-names",
-  kind: "always",
-  components: ["apiserver"],
   summary:
     "A new CustomResourceDefinition gets no name that another of its group has, and is not established if it asks for one. Its names are refused for no other reason.",
   source: "kubernetes apiextensions-apiserver pkg/controller/status/naming_controller.go, calculateNamesAndConditions",

@@ -6,8 +6,6 @@ import { checkedBy } from "./writes.ts";
 
 export const ingressesGetTheDefaultClass: ClusterProperty = {
   id: "apiserver/admission/ingresses-get-the-default-class",
-  kind: "always",
-  components: ["apiserver"],
   summary: "A new Ingress gets the newest default class, unless it names a class in its spec or in an annotation.",
   source:
     "kubernetes reference, Admission Control: DefaultIngressClass; plugin/pkg/admission/network/defaultingressclass",

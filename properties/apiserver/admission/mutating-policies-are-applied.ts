@@ -25,8 +25,6 @@ const MUTATING_POLICIES: Check = {
  */
 export const mutatingPoliciesAreApplied: ClusterProperty = {
   id: "apiserver/admission/mutating-policies-are-applied",
-  kind: "always",
-  components: ["apiserver"],
   summary:
     "A write gets exactly the mutations of the bound policies that match it. A policy that cannot be evaluated denies it, unless it ignores failures.",
   source: "kubernetes reference, Mutating Admission Policy; apiserver admission/plugin/policy/mutating",

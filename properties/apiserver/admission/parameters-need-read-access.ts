@@ -11,8 +11,6 @@ const PHASES = ["validating", "mutating"];
  */
 export const parametersNeedReadAccess: ClusterProperty = {
   id: "apiserver/admission/parameters-need-read-access",
-  kind: "always",
-  components: ["apiserver"],
   summary: "A user may name parameters in a new admission policy or binding exactly if they may read them.",
   source: "kubernetes pkg/registry/admissionregistration/*/authz.go",
   ...checkedBy({

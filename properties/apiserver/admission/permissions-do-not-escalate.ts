@@ -41,8 +41,6 @@ export const ESCALATION: Check = {
 
 export const permissionsDoNotEscalate: ClusterProperty = {
   id: "apiserver/admission/permissions-do-not-escalate",
-  kind: "always",
-  components: ["apiserver"],
   summary:
     "A user may write a role or a binding exactly if they hold all that it grants, or may `escalate` or `bind` that role.",
   source:

@@ -41,8 +41,6 @@ export const ACCOUNTS: Check = {
 
 export const podsFollowTheirAccounts: ClusterProperty = {
   id: "apiserver/admission/pods-follow-their-accounts",
-  kind: "always",
-  components: ["apiserver"],
   summary:
     "A new pod is refused exactly if its service account is missing or forbids one of its Secrets. It gets the account's pull secrets, and its token unless the pod or the account opts out.",
   source:

@@ -2,7 +2,7 @@ import { NOT_READY_TAINT, UNREACHABLE_TAINT } from "../../../models/machinery/we
 import { describeMismatch } from "../../../src/engine/checkers/mismatch.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { same } from "../../cluster/objects.ts";
-import { milliOf } from "../../cluster/quota-usage.ts";
+import { amountsOf } from "../admission-sets-defaults.ts";
 import type { Value } from "../kinds/shape.ts";
 import { absenceOf, type Check, checkedBy, type Known } from "./writes.ts";
 
@@ -43,8 +43,6 @@ export const RUNTIME_CLASSES: Check = {
 
 export const podsFollowTheirRuntimeClasses: ClusterProperty = {
   id: "apiserver/admission/pods-follow-their-runtime-classes",
-  kind: "always",
-  components: ["apiserver"],
   summary:
     "A new pod is refused exactly if its runtime class is missing, or it contradicts the class's overhead or node selector. It gets both, and tolerates what it or its class tolerates, without a redundant toleration.",
   source: "kubernetes concepts, Runtime Class; Pod Overhead; plugin/pkg/admission/runtimeclass",
@@ -54,10 +52,6 @@ export const podsFollowTheirRuntimeClasses: ClusterProperty = {
 /** Returns the RuntimeClass with this name. A pod that names no class is treated as having an empty one. */
 function classOf(name: string | undefined, known: Known): Value {
   return name === undefined ? {} : known.get("runtimeclasses.node.k8s.io", name);
-}
-
-function amountsOf(list: Readonly<Record<string, string>> = {}): object {
-  return Object.fromEntries(Object.entries(list).map(([name, quantity]) => [name, milliOf(quantity)]));
 }
 
 /**

@@ -9,8 +9,6 @@ import { checkedBy } from "./writes.ts";
  */
 export const podsGetTheirTopology: ClusterProperty = {
   id: "apiserver/admission/pods-get-their-topology",
-  kind: "always",
-  components: ["apiserver"],
   summary: "A pod that is created on a node gets that node's zone and region as labels, in place of its own.",
   source: "kubernetes reference, Admission Control: PodTopologyLabels",
   ...checkedBy({

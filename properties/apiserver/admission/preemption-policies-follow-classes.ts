@@ -19,8 +19,6 @@ const PREEMPTION_POLICIES: Check = {
 
 export const preemptionPoliciesFollowClasses: ClusterProperty = {
   id: "apiserver/admission/preemption-policies-follow-classes",
-  kind: "always",
-  components: ["apiserver"],
   summary: "A new pod that states a preemption policy is refused exactly if its priority class has another one.",
   source: "kubernetes plugin/pkg/admission/priority, admitPod",
   ...checkedBy(PREEMPTION_POLICIES),

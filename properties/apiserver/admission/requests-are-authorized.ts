@@ -24,8 +24,6 @@ export const AUTHORIZATION: Check = {
 
 export const requestsAreAuthorized: ClusterProperty = {
   id: "apiserver/admission/requests-are-authorized",
-  kind: "always",
-  components: ["apiserver"],
   summary:
     "A request of `kubectl --as` is forbidden exactly if no role that is bound to its user, in its namespace or in the cluster, allows it. A node may also write the events that `system:node` allows.",
   source: "kubernetes reference, Using RBAC Authorization; pkg/apis/rbac/v1/evaluation_helpers.go",

@@ -7,8 +7,6 @@ const RESOURCES = ["cpu", "memory"];
 
 export const resizesFitTheirNodes: ClusterProperty = {
   id: "apiserver/admission/resizes-fit-their-nodes",
-  kind: "always",
-  components: ["apiserver"],
   summary:
     "The resize of a pod on a node is refused exactly if it requests more CPU or memory than that node has for pods.",
   source: "kubernetes plugin/pkg/admission/podresize",

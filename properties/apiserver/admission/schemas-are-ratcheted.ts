@@ -14,8 +14,6 @@ const DIALS = "dials.ratchets.seatrial.io";
 
 export const schemasAreRatcheted: ClusterProperty = {
   id: "apiserver/admission/schemas-are-ratcheted",
-  kind: "always",
-  components: ["apiserver"],
   summary:
     "A custom resource of the generated kind Dial is refused exactly if a value that is new or has changed breaks its schema. Items of a list count as unchanged only if the whole list is, or if they have keys.",
   source: "kubernetes tasks, CustomResourceDefinitions: Validation ratcheting",

@@ -23,8 +23,6 @@ const VALIDATING_POLICIES: Check = {
  */
 export const validatingPoliciesAreEnforced: ClusterProperty = {
   id: "apiserver/admission/validating-policies-are-enforced",
-  kind: "always",
-  components: ["apiserver"],
   summary:
     "A bound validating policy denies or warns of exactly the writes that it matches and that break it. One that cannot be evaluated counts as broken, unless it ignores failures.",
   source: "kubernetes reference, Validating Admission Policy; apiserver admission/plugin/policy/validating",

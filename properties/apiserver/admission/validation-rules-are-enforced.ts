@@ -14,8 +14,6 @@ const GAUGES = "gauges.example.com";
  */
 export const validationRulesAreEnforced: ClusterProperty = {
   id: "apiserver/admission/validation-rules-are-enforced",
-  kind: "always",
-  components: ["apiserver"],
   summary:
     "A custom resource is refused exactly if a rule in CEL cannot be evaluated, or is false for a value that is new or has changed. A transition rule applies to every update.",
   source:

@@ -12,7 +12,7 @@ import type { Monitor } from "../../../src/engine/checkers/property.ts";
 import { blindSpot } from "../../../src/engine/narration/text.ts";
 import { runsPlugins } from "../../cluster/admission.ts";
 import { type ApiCall, callLedgerOf, keyOfRequest } from "../../cluster/calls.ts";
-import type { ClusterContext } from "../../cluster/cluster-property.ts";
+import type { ClusterContext, ClusterProperty } from "../../cluster/cluster-property.ts";
 import { type ClusterLedger, objectsAt } from "../../cluster/ledger.ts";
 import { cachedRevisionOf, versionsSince } from "../history.ts";
 import { merged } from "../kinds/evaluate.ts";
@@ -75,9 +75,9 @@ export interface Check {
 
 const SKIPPED = blindSpot("the admission of some writes");
 
-/** Returns the fields with which a property applies a check. */
-export function checkedBy(check: Check) {
-  return { monitor: monitorOf(check), blindSpot: SKIPPED };
+/** Returns the fields that make a check an invariant of the API server. */
+export function checkedBy(check: Check): Pick<ClusterProperty, "kind" | "components" | "monitor" | "blindSpot"> {
+  return { kind: "always", components: ["apiserver"], monitor: monitorOf(check), blindSpot: SKIPPED };
 }
 
 /**

@@ -102,12 +102,11 @@ const answersByRequest = new Map<RecordedKind, ReadonlyMap<string, Answer>>();
  * @param body the new object, or the patch
  */
 export function answerTo(kind: RecordedKind, verb: Row[0], body: Value): Answer | undefined {
-  let answers = answersByRequest.get(kind);
-  if (answers === undefined) {
-    const keyOf = ([own, request]: Row) =>
-      canonicalJson([own, own === "create" ? edited(kind.sample, request) : request]);
-    answers = new Map(kind.rows.map((row) => [keyOf(row), row[2]]));
-    answersByRequest.set(kind, answers);
-  }
+  const keyOf = ([own, request]: Row) =>
+    canonicalJson([own, own === "create" ? edited(kind.sample, request) : request]);
+  const answers = answersByRequest.getOrInsertComputed(
+    kind,
+    () => new Map(kind.rows.map((row) => [keyOf(row), row[2]])),
+  );
   return answers.get(canonicalJson([verb, body]));
 }

@@ -1,10 +1,11 @@
 import type { ApiResponse } from "../../../models/machinery/api.ts";
 import type { Deployment } from "../../../models/machinery/kinds/index.ts";
+import { isConflict } from "../../../models/machinery/status.ts";
 import { keyOfRequest } from "../../cluster/calls.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { clusterLedgerOf } from "../../cluster/ledger.ts";
 import { isDeleting } from "../../cluster/objects.ts";
-import { type Situation, sometimes } from "../../cluster/situation.ts";
+import { becomes, type Situation, sometimes } from "../../cluster/situation.ts";
 import { watchesSoonBack } from "./watches-soon-back.ts";
 
 const SITUATIONS: readonly Situation[] = [
@@ -58,7 +59,7 @@ const SITUATIONS: readonly Situation[] = [
     source: "kubernetes api-conventions: 409 Conflict, the object has been modified",
     calls: (reach) => ({
       answered(_call, response) {
-        if (codeOf(response) === 409 && reasonOf(response) === "Conflict") reach();
+        if (codeOf(response) === 409 && isConflict(response)) reach();
       },
     }),
   },
@@ -96,27 +97,13 @@ const SITUATIONS: readonly Situation[] = [
     id: "apiserver/sometimes/finalizer-held-deletion",
     components: ["apiserver", "garbage-collector", "persistentvolume-binder"],
     source: "kubernetes concepts, Finalizers",
-    changes: [
-      "*",
-      ({ before, after }) =>
-        after !== null &&
-        before !== null &&
-        !isDeleting(before) &&
-        isDeleting(after) &&
-        (after.metadata.finalizers ?? []).length > 0,
-    ],
+    changes: ["*", (change) => becomes(change, isDeleting) && (change.after.metadata.finalizers ?? []).length > 0],
   },
   {
     id: "apiserver/sometimes/name-came-back",
     components: ["apiserver", "replicaset", "statefulset", "daemonset", "job", "taint-eviction", "kubelet"],
     source: "an object is recreated under a name that another had: a watch must not take it for that",
-    watch(reach, context) {
-      const ledger = clusterLedgerOf(context);
-      ledger.on("*", ({ before, after, previousRevision }) => {
-        if (before === null && after !== null && previousRevision > 0) reach();
-      });
-      return {};
-    },
+    changes: ["*", ({ before, after, previousRevision }) => before === null && after !== null && previousRevision > 0],
   },
   watchesSoonBack,
   {
@@ -145,10 +132,6 @@ function isRollingOut({ status }: Deployment): boolean {
 
 function codeOf(response: ApiResponse): number {
   return response.kind === "status" ? response.status.code : 200;
-}
-
-function reasonOf(response: ApiResponse): string {
-  return response.kind === "status" ? response.status.reason : "";
 }
 
 /** Situations of API servers and their clients that a campaign must reach. */
