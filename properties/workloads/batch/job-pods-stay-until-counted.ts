@@ -8,7 +8,7 @@ import { controllerOf, isDeleting, keyOf } from "../../cluster/objects.ts";
 import { leadersOf } from "../../controllers/leaders.ts";
 import { answerOf, statusWritten } from "../../controllers/sync.ts";
 import { announcedEnding, finalConditionOf, hasSucceeded, indexesIn, isListed } from "./job-facts.ts";
-import { type JobSync, jobSyncsOf, podUntracked, removesFinalizer } from "./job-syncs.ts";
+import { type JobSync, jobSyncsOf, namespaceOfSelectorKey, podUntracked, removesFinalizer } from "./job-syncs.ts";
 
 export const jobPodsStayUntilCounted: ClusterProperty = {
   id: "workloads/batch/job-pods-stay-until-counted",
@@ -26,7 +26,7 @@ export const jobPodsStayUntilCounted: ClusterProperty = {
         if (adoptsUntracked(exchange.request))
           context.violate(`Job ${key}: ${leader.id} adopts a pod without adding its finalizer`);
         // The real controller lists the pods of a selector once, and then patches one after the other.
-        const { view } = key.includes("/?") ? sync : exchange;
+        const { view } = namespaceOfSelectorKey(key) === null ? exchange : sync;
         const pod = removesFinalizer(exchange) ? view.get<Pod>("pods", keyOfRequest(exchange.request)) : null;
         if (!pod || !key.startsWith("orphan:")) return;
         const job = ledger.byUid(controllerOf(pod)?.uid ?? "")?.object as Job | undefined;

@@ -163,3 +163,11 @@ function podNamed({ pods }: JobFacts, { request }: Exchange): Pod | undefined {
 export function podCreated({ request }: Exchange): Pod | undefined {
   return request.verb === "create" && request.resource === "pods" ? (request.object as Pod) : undefined;
 }
+
+/**
+ * Returns the namespace in a queue key that stands for all pods of a Job's selector, or null for any other key. Only
+ * the real controller has such keys, which have the form `orphan:<namespace>/?<selector>`.
+ */
+export function namespaceOfSelectorKey(key: string): string | null {
+  return /^orphan:([^/]*)\/\?/.exec(key)?.[1] ?? null;
+}

@@ -11,7 +11,7 @@ import { unclaimed } from "../apps/idle.ts";
 import { mayHaveMissedEvents, type Poll, wasRefused, watchExpectedActions } from "./expected-actions.ts";
 import { backoffEnds, type Streak } from "./job-backoff.ts";
 import { announcedEnding, finalConditionOf, isManagedElsewhere, isTracked, type JobFacts } from "./job-facts.ts";
-import { jobSyncsOf, podCreated } from "./job-syncs.ts";
+import { jobSyncsOf, namespaceOfSelectorKey, podCreated } from "./job-syncs.ts";
 
 /**
  * Checks that, within seconds, a Job ends at its deadline or limit, adjusts its pods to its spec, and updates its
@@ -58,9 +58,9 @@ export const jobsActInTime: ClusterProperty = {
         const omission = overdueAlways(facts, poll) ?? (mayWait ? null : overdueUnlessWaiting(facts, streak, poll));
         if (omission !== null) yield [key, `leaves Job ${key} ${omission}`];
       }
-      // The real controller also queues all pods of a Job under one key, which has "?" and the Job's selector.
+      // The real controller also queues all pods of a Job under one key.
       const { syncingKeys } = poll.leader.controller("job")!;
-      const maySync = (pod: Pod) => syncingKeys.some((key) => key.startsWith(`orphan:${pod.metadata.namespace}/?`));
+      const maySync = (pod: Pod) => syncingKeys.some((key) => namespaceOfSelectorKey(key) === pod.metadata.namespace);
       for (const pod of poll.view.all<Pod>("pods").filter((one) => !maySync(one)))
         if (isTracked(pod) && isAbandoned(pod, poll, leftBehind.has(`${poll.leader.identity} ${uidOf(pod)}`)))
           yield [`orphan:${keyOf(pod)}`, `leaves its finalizer on pod ${keyOf(pod)}, which no Job will count`];
