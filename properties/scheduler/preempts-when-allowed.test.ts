@@ -30,3 +30,15 @@ test("nor does a pod whose victims are terminating", () => {
   expect(after(leaving, nominated, {})).toBeNull();
   expect(after(leaving, nominated, preempting)).toContain("its victims on n1 are still terminating");
 });
+
+test("the policy of a pod that has replaced the tried one counts", () => {
+  const never = { spec: { preemptionPolicy: "Never" } };
+  const changedPod = (more: Loose) => pendingPod("a", { priority: 10, ...more });
+  expect(after(low, {}, { ...preempting, changedPod: changedPod(never) })).toContain("its preemptionPolicy is Never");
+  expect(after(low, never, { ...preempting, changedPod: changedPod({}) })).toBeNull();
+});
+
+test("a pod that was changed or deleted during its attempt need not preempt", () => {
+  expect(after(low, {}, { changedPod: pendingPod("a", { priority: 10, labels: { app: "other" } }) })).toBeNull();
+  expect(after(low, {}, { changedPod: null })).toBeNull();
+});

@@ -32,6 +32,13 @@ test("violated by a victim of the same priority, by one too many, and by the wro
   );
 });
 
+test("if the pod has changed during its attempt, the victims only have to be less important than the later pod", () => {
+  const tooMany = { nominated: "n1", victims: [low, tiny] };
+  const changedTo = (priority: number) => ({ ...tooMany, changedPod: pendingPod("a", { priority }) });
+  expect(after([low, tiny, high], changedTo(10))).toBeNull();
+  expect(after([low, tiny, high], changedTo(2))).toBe("tiny of priority 2 is preempted for default/a of priority 2");
+});
+
 test("violated by a victim if the pod fits without one", () => {
   expect(after([tiny, high], { nominated: "n1", victims: [tiny] })).toBe(
     "tiny on n1 are preempted for default/a, but it fits there without a victim",
