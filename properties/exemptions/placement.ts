@@ -2,8 +2,8 @@ import type { Node, PersistentVolumeClaim, Pod } from "../../models/machinery/ki
 import type { ClusterLedger } from "../cluster/ledger.ts";
 import { controllerOf, isActive, isDeleting } from "../cluster/objects.ts";
 import { type Known, knownToStore, naiveRefusals, STORAGE_RESOURCES, waitsForNode } from "../scheduler/feasible.ts";
-import type { Storage } from "../scheduler/naive/storage.ts";
-import { claimKeys, isBound, volumeRefusal } from "../scheduler/volumes.ts";
+import { claimKeys, type Storage } from "../scheduler/naive/storage.ts";
+import { isBound, volumeRefusal } from "../scheduler/volumes.ts";
 import type { Reason } from "./reasons.ts";
 
 const DECIDING = ["pods", "nodes", "namespaces", ...STORAGE_RESOURCES];

@@ -1,5 +1,5 @@
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
-import { decisionsOf, evidenceOf } from "./decisions.ts";
+import { checkDecisions } from "./decisions.ts";
 import { naiveRefusals } from "./feasible.ts";
 
 /**
@@ -12,19 +12,12 @@ export const boundPodsPassedFilters: ClusterProperty = {
   components: ["scheduler"],
   summary: "The node that a pod gets passes every filter, with assumed and nominated pods counted.",
   source: "kubernetes pkg/scheduler/schedule_one.go, findNodesThatPassFilters; kubernetes#72013",
-  monitor(context) {
-    const decisions = decisionsOf(context);
-    decisions.listen((decided) => {
-      const { known, pod, decision } = decided;
-      if (decision.node === "") return;
-      const node = known.cluster.nodes.find(({ metadata }) => metadata.name === decision.node);
-      const against = node === undefined ? ["the node does not exist"] : naiveRefusals(known, pod, node);
-      if (against.length === 0) return;
-      context.violate(
-        `${decided.name} gets ${decision.node}, although it must not: ${against.join(", ")}`,
-        evidenceOf(decided),
-      );
-    });
-    return decisions.with();
-  },
+  monitor: (context) =>
+    checkDecisions(context, (decided) => {
+      const { known, pod, decision, name } = decided;
+      if (decision.node === "") return null;
+      const against =
+        decided.node === undefined ? ["the node does not exist"] : naiveRefusals(known, pod, decided.node);
+      return against.length === 0 ? null : `${name} gets ${decision.node}, although it must not: ${against.join(", ")}`;
+    }),
 };

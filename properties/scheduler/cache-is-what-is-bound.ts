@@ -6,6 +6,7 @@ import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { cachedObject } from "../cluster/informers.ts";
 import { keyOf } from "../cluster/objects.ts";
 import { informed, informerObjects, writesOf } from "./decisions.ts";
+import { isBinding } from "./waits.ts";
 
 /**
  * Checks that a scheduler's cache matches its informers. `apiserver/informers-go-forward` and
@@ -88,19 +89,17 @@ function versionOf({ metadata }: KubeObject | Node): string {
 function wrongPod(state: SchedulerState): string | null {
   const pods = informerObjects(state, "pods") ?? emptyOrderedMap<KubeObject>();
   let wrong: string | null = null;
-  let count = 0;
   mapEach(state.cache.pods, "", null, (cached: CachedPod, uid) => {
     wrong = wrongCached(state, cached, uid, mapGet(pods, cached.key) as Pod | undefined);
-    count++;
     return wrong === null;
   });
   if (wrong !== null) return wrong;
   let onNodes = 0;
   mapEach(state.cache.nodes, "", null, ({ pods: list }: CachedNode) => {
     onNodes += list.length;
-    return true;
   });
-  return onNodes === count ? null : `counts ${onNodes} pods on its nodes, but has ${count}`;
+  const { size } = state.cache.pods;
+  return onNodes === size ? null : `counts ${onNodes} pods on its nodes, but has ${size}`;
 }
 
 function wrongCached(state: SchedulerState, cached: CachedPod, uid: Uid, pod: Pod | undefined): string | null {
@@ -108,7 +107,7 @@ function wrongCached(state: SchedulerState, cached: CachedPod, uid: Uid, pod: Po
   const there = mapGet(state.cache.nodes, node)?.pods.find(({ id }) => id === uid);
   if (there === undefined) return `has ${key} on ${node}, but does not count it there`;
   if (assumed) {
-    if (mapHas(state.bindings, uid) || mapHas(state.waiting, uid)) return null;
+    if (isBinding(state, uid)) return null;
     if (!bindingFinished) return `has assumed ${key} on ${node}, but is not binding it`;
     // A finished binding keeps a pod assumed only until the informer shows its node or its deletion.
     if (pod?.metadata.uid !== uid) return `has assumed ${key} on ${node}, but the pod does not exist`;
@@ -124,8 +123,7 @@ function wrongCached(state: SchedulerState, cached: CachedPod, uid: Uid, pod: Po
 
 /** Describes a bound pod that is missing from the scheduler's cache, or returns null. */
 function missingPod(state: SchedulerState): string | null {
-  for (const [key, object] of informed(state, "pods")) {
-    const { spec, metadata } = object as Pod;
+  for (const [key, { spec, metadata }] of informed<Pod>(state, "pods")) {
     const node = spec.nodeName ?? "";
     if (node !== "" && mapGet(state.cache.pods, metadata.uid ?? "")?.node !== node)
       return `does not have ${key} on ${node} in its cache`;
@@ -137,8 +135,7 @@ function missingPod(state: SchedulerState): string | null {
 function phantom(state: SchedulerState): string | null {
   let wrong: string | null = null;
   mapEach(state.queue.nominator.byPod, "", null, ({ node, pod: { pod } }, uid) => {
-    const { namespace, name } = pod.metadata;
-    const key = `${namespace}/${name}`;
+    const key = keyOf(pod);
     const known = cachedObject(state, "pods", key) as Pod | null;
     if (known === null || known.metadata.uid !== uid) wrong = `keeps room on ${node} for ${key}, which does not exist`;
     else if ((known.spec.nodeName ?? "") !== "")
@@ -180,6 +177,6 @@ function leftOver(state: SchedulerState): string | null {
  */
 function isUnseen(state: SchedulerState, object: KubeObject): boolean {
   const resource = object.kind === "PersistentVolume" ? "persistentvolumes" : "persistentvolumeclaims";
-  const known = informed(state, resource).find(([key]) => key === keyOf(object))?.[1];
-  return known !== undefined && Number(known.metadata.resourceVersion) < Number(object.metadata.resourceVersion);
+  const known = cachedObject(state, resource, keyOf(object));
+  return known !== null && Number(known.metadata.resourceVersion) < Number(object.metadata.resourceVersion);
 }

@@ -1,6 +1,6 @@
 import type { Node } from "../../models/machinery/kinds/index.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
-import { type Decided, decisionsOf, evidenceOf, NODES_MAX } from "./decisions.ts";
+import { checkDecisions, type Decided, NODES_MAX } from "./decisions.ts";
 import { fitsOn } from "./feasible.ts";
 import { naivePluginScores, naiveScores } from "./naive/score.ts";
 import { defaultSpreadOf } from "./spread.ts";
@@ -12,15 +12,12 @@ export const decisionsAreTheNaiveOnes: ClusterProperty = {
   components: ["scheduler", "first-decisions"],
   summary: "A naive second implementation finds no better node, and none at all where the scheduler found none.",
   source: "kubernetes pkg/scheduler/schedule_one.go, schedulePod and selectHost",
-  monitor(context) {
-    const decisions = decisionsOf(context);
-    decisions.listen((decided) => {
-      if (decided.known.cluster.nodes.length > NODES_MAX || decided.isError) return;
+  monitor: (context) =>
+    checkDecisions(context, (decided) => {
+      if (decided.known.cluster.nodes.length > NODES_MAX || decided.isError) return null;
       const wrong = differenceOf(decided);
-      if (wrong !== null) context.violate(`${decided.name} ${wrong}`, evidenceOf(decided));
-    });
-    return decisions.with();
-  },
+      return wrong && `${decided.name} ${wrong}`;
+    }),
 };
 
 function differenceOf(decided: Decided): string | null {

@@ -5,7 +5,7 @@ import type { Exemption } from "../../src/engine/checkers/property.ts";
 import type { ClusterLedger } from "../cluster/ledger.ts";
 import { controllerOf, isDeleting, isTerminal, keyOf, selects } from "../cluster/objects.ts";
 import { diskRefusals, hasRestrictions } from "./naive/disks.ts";
-import { type NaiveCluster, POD_FILTERS, refusals } from "./naive/filter.ts";
+import { hardConstraintsOf, type NaiveCluster, POD_FILTERS, refusals, requiredTerms } from "./naive/filter.ts";
 import type { Storage } from "./naive/storage.ts";
 import { volumeRefusal } from "./volumes.ts";
 
@@ -95,8 +95,7 @@ export function knownToStore(ledger: ClusterLedger): Known {
       if (!isTerminal(object)) pods.push(object);
     } else if (node !== "" && waitsForNode(object)) nominated.set(node, [...(nominated.get(node) ?? []), object]);
   }
-  const objects = <O>(resource: string): O[] =>
-    [...ledger.all(resource).values()].map(({ object }) => object as unknown as O);
+  const objects = <O>(resource: string) => ledger.objects(resource) as O[];
   return {
     cluster: { nodes: objects<Node>("nodes"), pods, namespaces: labelsOf(objects("namespaces")) },
     storage: storageOf(objects),
@@ -157,27 +156,18 @@ export function contestedPods(ledger: ClusterLedger): readonly Pod[] {
 function mayReturn(preemptor: Pod, victim: Pod): boolean {
   const { labels, namespace } = victim.metadata;
   if (controllerOf(victim) === undefined || namespace !== preemptor.metadata.namespace) return false;
-  return (preemptor.spec.topologySpreadConstraints ?? []).some(
-    ({ whenUnsatisfiable, labelSelector }) => whenUnsatisfiable === "DoNotSchedule" && selects(labelSelector, labels),
-  );
+  return hardConstraintsOf(preemptor).some(({ labelSelector }) => selects(labelSelector, labels));
 }
 
 /**
  * Returns the report entry that exempts a pod from having to be scheduled, because the victims of a preemption may keep
  * returning and the preemption may repeat forever.
  */
-export function contestedExemption({ metadata }: Pod): Exemption {
-  return {
-    object: `Pod ${metadata.namespace}/${metadata.name}`,
-    reason: "the victims of a preemption may keep returning",
-  };
+export function contestedExemption(pod: Pod): Exemption {
+  return { object: `Pod ${keyOf(pod)}`, reason: "the victims of a preemption may keep returning" };
 }
 
 /** The required anti-affinity terms that reach beyond a single node. */
 function wideTerms(pod: Pod) {
-  return antiAffinityOf(pod).filter(({ topologyKey }) => topologyKey !== HOSTNAME_LABEL);
-}
-
-function antiAffinityOf({ spec }: Pod) {
-  return spec.affinity?.podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? [];
+  return requiredTerms(pod, "podAntiAffinity").filter(({ topologyKey }) => topologyKey !== HOSTNAME_LABEL);
 }

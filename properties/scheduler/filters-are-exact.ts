@@ -1,9 +1,9 @@
 import type { Node, Pod } from "../../models/machinery/kinds/index.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
-import { type Decided, decisionsOf, evidenceOf, NODES_MAX } from "./decisions.ts";
+import { checkDecisions, type Decided, NODES_MAX } from "./decisions.ts";
 import { fitsOn, type Known, naiveRefusals, nominatedBefore } from "./feasible.ts";
+import { claimKeys } from "./naive/storage.ts";
 import { FILTER_PLUGINS, isRefusedBy } from "./refusals.ts";
-import { claimKeys } from "./volumes.ts";
 
 /**
  * Checks the result of the filters for every node, and not only for the chosen one. A wrong filter result seldom
@@ -17,15 +17,12 @@ export const filtersAreExact: ClusterProperty = {
   summary: "Exactly the nodes that pass all filters are scored, and a rejected pod names the plugins that refused it.",
   source:
     "kubernetes pkg/scheduler/schedule_one.go, findNodesThatFitPod; pkg/scheduler/framework/types.go, Diagnosis.UnschedulablePlugins",
-  monitor(context) {
-    const decisions = decisionsOf(context);
-    decisions.listen((decided) => {
-      if (decided.known.cluster.nodes.length > NODES_MAX || decided.isError) return;
+  monitor: (context) =>
+    checkDecisions(context, (decided) => {
+      if (decided.known.cluster.nodes.length > NODES_MAX || decided.isError) return null;
       const wrong = decided.decision.node === "" ? wrongPlugins(decided) : wrongCandidates(decided);
-      if (wrong !== null) context.violate(`${decided.name} ${wrong}`, evidenceOf(decided));
-    });
-    return decisions.with();
-  },
+      return wrong && `${decided.name} ${wrong}`;
+    }),
 };
 
 function wrongCandidates({ known, pod, decision: { scores } }: Decided): string | null {

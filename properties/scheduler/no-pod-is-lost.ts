@@ -1,10 +1,11 @@
-import { mapGet, mapHas } from "../../models/kernel/index.ts";
+import { mapGet } from "../../models/kernel/index.ts";
 import type { Pod } from "../../models/machinery/kinds/index.ts";
 import type { SchedulerState } from "../../models/scheduler/types.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { type ClusterLedger, clusterLedgerOf } from "../cluster/ledger.ts";
 import { informed } from "./decisions.ts";
 import { waitsForNode } from "./feasible.ts";
+import { isBinding } from "./waits.ts";
 
 /**
  * Checks that every pod that waits for a node is in the scheduler's queue, being tried, or being bound. This is the
@@ -32,8 +33,7 @@ export const noPodIsLost: ClusterProperty = {
           old.waiting === after.waiting
         )
           return;
-        for (const [key, object] of informed(after, "pods")) {
-          const pod = object as Pod;
+        for (const [key, pod] of informed<Pod>(after, "pods")) {
           if (!waitsForNode(pod) || isHandled(ledger, after, key, pod.metadata.uid ?? "")) continue;
           context.violate(`${id} knows that ${key} waits for a node, but does nothing about it`, { scheduler: id });
           return;
@@ -43,17 +43,12 @@ export const noPodIsLost: ClusterProperty = {
   },
 };
 
-function isHandled(
-  ledger: ClusterLedger,
-  { queue, attempt, bindings, waiting, cache }: SchedulerState,
-  key: string,
-  uid: string,
-): boolean {
+function isHandled(ledger: ClusterLedger, state: SchedulerState, key: string, uid: string): boolean {
+  const { queue, attempt, cache } = state;
   return (
     mapGet(queue.pods, key)?.uid === uid ||
     attempt?.queued.uid === uid ||
-    mapHas(bindings, uid) ||
-    mapHas(waiting, uid) ||
+    isBinding(state, uid) ||
     // The API server has confirmed the binding, and the informer does not show it yet.
     (mapGet(cache.pods, uid)?.bindingFinished === true && !isUnbound(ledger, uid))
   );

@@ -1,5 +1,7 @@
 import type { Pod, Uid } from "../../models/machinery/kinds/index.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
+import { subMap } from "../cluster/ledger.ts";
+import { uidOf } from "../cluster/objects.ts";
 import { type Decided, decisionsOf, evidenceOf, informed } from "./decisions.ts";
 import { naiveRefusals, onNode, priorityOf, refusalsBeside, waitsForNode } from "./feasible.ts";
 
@@ -34,10 +36,9 @@ export const nominatedRoomIsKept: ClusterProperty = {
     const nominations = new Map<string, Map<Uid, Nomination>>();
     decisions.listen((decided) => {
       const { process, pod, decision } = decided;
-      const own = nominations.get(process.id) ?? new Map<Uid, Nomination>();
-      nominations.set(process.id, own);
+      const own = subMap(nominations, process.id);
       forgetSettled(own, decided);
-      own.delete(pod.metadata.uid ?? "");
+      own.delete(uidOf(pod));
       if (decision.node !== "") {
         const robbed = [...own.values()].find((nomination) => isRobbed(nomination, decided));
         if (robbed !== undefined)
@@ -49,7 +50,7 @@ export const nominatedRoomIsKept: ClusterProperty = {
         // Pods of lower priority lose their nomination to this node.
         for (const [uid, other] of own)
           if (other.node === decision.nominated && priorityOf(other.pod) < priorityOf(pod)) own.delete(uid);
-        own.set(pod.metadata.uid ?? "", { pod, node: decision.nominated, incarnation: process.incarnation });
+        own.set(uidOf(pod), { pod, node: decision.nominated, incarnation: process.incarnation });
       }
     });
     return decisions.with({
@@ -68,10 +69,7 @@ export const nominatedRoomIsKept: ClusterProperty = {
 function forgetSettled(own: Map<Uid, Nomination>, { process, state }: Decided): void {
   if (own.size === 0) return;
   const waiting = new Map<Uid, Pod>();
-  for (const [, object] of informed(state, "pods")) {
-    const pod = object as Pod;
-    if (waitsForNode(pod)) waiting.set(pod.metadata.uid ?? "", pod);
-  }
+  for (const [, pod] of informed<Pod>(state, "pods")) if (waitsForNode(pod)) waiting.set(uidOf(pod), pod);
   for (const [uid, nomination] of own) {
     const now = waiting.get(uid);
     if (now === undefined || nomination.incarnation !== process.incarnation) own.delete(uid);
@@ -88,10 +86,8 @@ function forgetSettled(own: Map<Uid, Nomination>, { process, state }: Decided): 
  * Whether a decision gives a pod the room of a nominated pod: the pod fits on the node only because the nominated pod
  * is not there yet.
  */
-function isRobbed({ pod: other, node: nominated }: Nomination, { pod, decision, known }: Decided): boolean {
-  if (nominated !== decision.node || priorityOf(other) < priorityOf(pod)) return false;
-  const node = known.cluster.nodes.find(({ metadata }) => metadata.name === decision.node);
-  if (node === undefined) return false;
+function isRobbed({ pod: other, node: nominated }: Nomination, { pod, node, known }: Decided): boolean {
+  if (node?.metadata.name !== nominated || priorityOf(other) < priorityOf(pod)) return false;
   if (naiveRefusals({ ...known, nominated: NOBODY }, pod, node).length > 0) return false;
   return refusalsBeside(known, [onNode(other, nominated)], pod, node).length > 0;
 }

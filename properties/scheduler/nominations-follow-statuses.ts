@@ -24,8 +24,7 @@ export const nominationsFollowStatuses: ClusterProperty = {
         if (after.kind !== "scheduler" || after.phase === "exited") return;
         const old = before as SchedulerState;
         if (informerObjects(old, "pods") === informerObjects(after, "pods")) return;
-        for (const [key, object] of informed(after, "pods")) {
-          const pod = object as Pod;
+        for (const [key, pod] of informed<Pod>(after, "pods")) {
           const uid = uidOf(pod);
           // An assumed pod has its room.
           if (!waitsForNode(pod) || mapHas(old.cache.pods, uid) || mapHas(after.cache.pods, uid)) continue;

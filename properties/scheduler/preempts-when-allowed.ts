@@ -1,5 +1,5 @@
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
-import { type Decided, decisionsOf, evidenceOf } from "./decisions.ts";
+import { checkDecisions, type Decided } from "./decisions.ts";
 import { choiceOn, mayPreempt } from "./victims.ts";
 
 export const preemptsWhenAllowed: ClusterProperty = {
@@ -9,19 +9,12 @@ export const preemptsWhenAllowed: ClusterProperty = {
   summary: "A pod preempts if that makes room, unless its policy is Never or its last victims are still terminating.",
   source:
     "kubernetes concepts, Pod Priority and Preemption: Non-preempting PriorityClass; pkg/scheduler/framework/plugins/defaultpreemption/default_preemption.go, PodEligibleToPreemptOthers",
-  monitor(context) {
-    const decisions = decisionsOf(context);
-    decisions.listen((decided) => {
-      if (decided.decision.node !== "" || decided.isError) return;
-      const wrong = whatIsWrong(decided);
-      if (wrong !== null) context.violate(`${decided.name} ${wrong}`, evidenceOf(decided));
-    });
-    return decisions.with();
-  },
+  monitor: (context) => checkDecisions(context, whatIsWrong),
 };
 
 function whatIsWrong(decided: Decided): string | null {
-  const { preemptor: pod, known, decision } = decided;
+  const { preemptor: pod, known, decision, name } = decided;
+  if (decision.node !== "" || decided.isError) return null;
   const isAllowed = mayPreempt(decided);
   if (decision.nominated !== "") {
     if (isAllowed !== false) return null;
@@ -29,9 +22,9 @@ function whatIsWrong(decided: Decided): string | null {
       pod.spec.preemptionPolicy === "Never"
         ? "its preemptionPolicy is Never"
         : `its victims on ${pod.status?.nominatedNodeName} are still terminating`;
-    return `preempts pods on ${decision.nominated}, although ${why}`;
+    return `${name} preempts pods on ${decision.nominated}, although ${why}`;
   }
   if (isAllowed !== true || decision.changedPod !== undefined) return null;
   const node = known.cluster.nodes.find((one) => choiceOn(known, pod, one, []) !== null);
-  return node === undefined ? null : `preempts no pods, although that would make room on ${node.metadata.name}`;
+  return node === undefined ? null : `${name} preempts no pods, although that would make room on ${node.metadata.name}`;
 }

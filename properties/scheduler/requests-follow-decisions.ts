@@ -48,20 +48,16 @@ export const requestsFollowDecisions: ClusterProperty = {
     const ledger = clusterLedgerOf(context);
     const decisions = decisionsOf(context);
     const permits = new Map<ProcessId, Map<Uid, Permits>>();
-    const permitsOf = (scheduler: ProcessId, uid: Uid): Permits => {
-      const own = subMap(permits, scheduler);
-      if (!own.has(uid))
-        own.set(uid, {
-          node: "",
-          nominated: "",
-          claims: [],
-          wasAssumed: false,
-          isVictim: false,
-          marksLeft: 0,
-          isOutranked: false,
-        });
-      return own.get(uid)!;
-    };
+    const permitsOf = (scheduler: ProcessId, uid: Uid): Permits =>
+      subMap(permits, scheduler).getOrInsertComputed(uid, () => ({
+        node: "",
+        nominated: "",
+        claims: [],
+        wasAssumed: false,
+        isVictim: false,
+        marksLeft: 0,
+        isOutranked: false,
+      }));
     /**
      * The pods that have had the condition that marks a preemption victim. Another client may have reset the condition
      * since.
@@ -74,11 +70,10 @@ export const requestsFollowDecisions: ClusterProperty = {
     const isMarked = (uid: Uid) => marked.has(uid) || ledger.byUid(uid) === undefined;
     /** The real scheduler patches and deletes pods by name. These are the UIDs that its decisions last had for each name. */
     const uids = new Map<string, Uid>();
-    decisions.listen(({ process: { id }, pod, preemptor, decision, known }) => {
+    decisions.listen(({ process: { id }, pod, node, preemptor, decision, known }) => {
       const nominated = known.nominated.get(decision.nominated) ?? [];
       for (const one of [pod, ...nominated, ...decision.victims.map((victim) => victim.pod)])
         uids.set(`${id} ${keyOf(one)}`, uidOf(one));
-      const node = known.cluster.nodes.find(({ metadata }) => metadata.name === decision.node);
       const claims = node === undefined ? [] : volumesToBind(known.storage, pod, node).map(([claim]) => keyOf(claim));
       Object.assign(permitsOf(id, uidOf(pod)), {
         node: decision.node,

@@ -1,6 +1,7 @@
 import type { Micros, ProcessId } from "../../models/kernel/index.ts";
 import type { Uid } from "../../models/machinery/kinds/index.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
+import { subMap } from "../cluster/ledger.ts";
 import { type Decided, decisionsOf, evidenceOf } from "./decisions.ts";
 import { backoffUs } from "./waits.ts";
 
@@ -37,9 +38,7 @@ export const retriesBackOff: ClusterProperty = {
     const decisions = decisionsOf(context);
     const tries = new Map<ProcessId, Map<Uid, Tries>>();
     decisions.listen((decided) => {
-      const { process } = decided;
-      const own = tries.get(process.id) ?? new Map<Uid, Tries>();
-      tries.set(process.id, own);
+      const own = subMap(tries, decided.process.id);
       const uid = decided.pod.metadata.uid ?? "";
       const before = own.get(uid);
       const now = decided.nowUs;

@@ -1,7 +1,6 @@
-import type { Node, Pod } from "../../models/machinery/kinds/index.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
-import { decisionsOf, evidenceOf } from "./decisions.ts";
-import { tolerated, wantsNode } from "./naive/filter.ts";
+import { checkDecisions, type Decided } from "./decisions.ts";
+import { hardConstraintsOf, includes } from "./naive/filter.ts";
 import { skewWith } from "./spread.ts";
 
 export const skewWithinBounds: ClusterProperty = {
@@ -11,41 +10,24 @@ export const skewWithinBounds: ClusterProperty = {
   summary: "When a pod gets its node, no domain is ahead of the emptiest one by more than maxSkew.",
   source:
     "kubernetes concepts, Pod Topology Spread Constraints: maxSkew; pkg/scheduler/framework/plugins/podtopologyspread/filtering.go",
-  monitor(context) {
-    const decisions = decisionsOf(context);
-    decisions.listen((decided) => {
-      const { pod, decision, known } = decided;
-      const hard = (pod.spec.topologySpreadConstraints ?? []).filter(
-        ({ whenUnsatisfiable }) => whenUnsatisfiable === "DoNotSchedule",
-      );
-      const node = known.cluster.nodes.find(({ metadata }) => metadata.name === decision.node);
-      if (hard.length === 0 || node === undefined) return;
-      const { pods, nodes } = known.cluster;
-      const withAllKeys = nodes.filter(({ metadata }) =>
-        hard.every(({ topologyKey }) => metadata.labels?.[topologyKey] !== undefined),
-      );
-      for (const constraint of hard) {
-        // The filters judge constraints with matchLabelKeys.
-        if ((constraint.matchLabelKeys ?? []).length > 0) continue;
-        const counted = withAllKeys.filter(
-          (one) =>
-            (constraint.nodeAffinityPolicy === "Ignore" || wantsNode(pod, one)) &&
-            (constraint.nodeTaintsPolicy !== "Honor" || isTolerated(pod, one)),
-        );
-        const skew = skewWith(pods, counted, pod, node, constraint);
-        if (skew <= constraint.maxSkew) continue;
-        const { topologyKey, maxSkew } = constraint;
-        context.violate(
-          `${decided.name} on ${decision.node} makes a skew of ${skew} over ${topologyKey}, where ${maxSkew} is allowed`,
-          evidenceOf(decided),
-        );
-        return;
-      }
-    });
-    return decisions.with();
-  },
+  monitor: (context) => checkDecisions(context, wrongSkew),
 };
 
-function isTolerated(pod: Pod, { spec }: Node): boolean {
-  return (spec?.taints ?? []).every((taint) => taint.effect === "PreferNoSchedule" || tolerated(taint, pod));
+function wrongSkew({ pod, node, name, known }: Decided): string | null {
+  const hard = hardConstraintsOf(pod);
+  if (hard.length === 0 || node === undefined) return null;
+  const { pods, nodes } = known.cluster;
+  const withAllKeys = nodes.filter(({ metadata }) =>
+    hard.every(({ topologyKey }) => metadata.labels?.[topologyKey] !== undefined),
+  );
+  for (const constraint of hard) {
+    const { topologyKey, maxSkew, matchLabelKeys } = constraint;
+    // The filters judge constraints with matchLabelKeys.
+    if ((matchLabelKeys ?? []).length > 0) continue;
+    const counted = withAllKeys.filter((one) => includes(pod, constraint, one));
+    const skew = skewWith(pods, counted, pod, node, constraint);
+    if (skew <= maxSkew) continue;
+    return `${name} on ${node.metadata.name} makes a skew of ${skew} over ${topologyKey}, where ${maxSkew} is allowed`;
+  }
+  return null;
 }

@@ -4,8 +4,9 @@ import { SELECTED_NODE_ANNOTATION } from "../../models/machinery/well-known.ts";
 import { describeMismatch } from "../../src/engine/checkers/mismatch.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { keyOf, uidOf } from "../cluster/objects.ts";
-import { type Decided, decisionsOf, evidenceOf } from "./decisions.ts";
-import { claimKeys, isAsGood, volumesToBind } from "./volumes.ts";
+import { checkDecisions, type Decided } from "./decisions.ts";
+import { claimKeys } from "./naive/storage.ts";
+import { isAsGood, volumesToBind } from "./volumes.ts";
 
 export const smallestVolumesAreChosen: ClusterProperty = {
   id: "scheduler/smallest-volumes-are-chosen",
@@ -14,24 +15,19 @@ export const smallestVolumesAreChosen: ClusterProperty = {
   summary: "A claim that waits for its pod gets the smallest volume that suits it, or else is provisioned on the node.",
   source:
     "kubernetes pkg/scheduler/framework/plugins/volumebinding/binder.go, findMatchingVolumes and AssumePodVolumes; component-helpers storage/volume/pv_helpers.go, FindMatchingVolume",
-  monitor(context) {
-    const decisions = decisionsOf(context);
-    decisions.listen((decided) => {
-      if (decided.decision.node === "" || claimKeys(decided.pod).length === 0) return;
+  monitor: (context) =>
+    checkDecisions(context, (decided) => {
+      if (decided.decision.node === "" || claimKeys(decided.pod).length === 0) return null;
       const wrong = whatIsWrong(decided);
-      if (wrong !== null)
-        context.violate(`${decided.name} gets ${decided.decision.node}, ${wrong}`, evidenceOf(decided));
-    });
-    return decisions.with();
-  },
+      return wrong && `${decided.name} gets ${decided.decision.node}, ${wrong}`;
+    }),
 };
 
 /**
  * Describes how the volumes that a scheduler chose for a pod differ from the smallest suitable ones, or returns null.
  * Among volumes of one size, Kubernetes allows any.
  */
-function whatIsWrong({ state, pod, known, decision }: Decided): string | null {
-  const node = known.cluster.nodes.find(({ metadata }) => metadata.name === decision.node);
+function whatIsWrong({ state, pod, node, known, decision }: Decided): string | null {
   const writes = mapGet(state.bindings, uidOf(pod))?.toWrite;
   if (node === undefined || writes === undefined) return null;
   for (const [claim, best] of volumesToBind(known.storage, pod, node)) {

@@ -1,4 +1,4 @@
-import { mapEach } from "../../models/kernel/index.ts";
+import { mapEntries } from "../../models/kernel/index.ts";
 import { nodesOf } from "../../models/scheduler/framework/snapshot.ts";
 import type { CachedNode, SchedulerState } from "../../models/scheduler/types.ts";
 import { describeMismatch } from "../../src/engine/checkers/mismatch.ts";
@@ -30,27 +30,25 @@ export const snapshotsAreFresh: ClusterProperty = {
 
 function staleIn({ cache, snapshot }: SchedulerState): string | null {
   const infos = new Map(nodesOf(snapshot.nodes).map((info) => [info.name, info]));
-  let wrong: string | null = null;
-  mapEach(cache.nodes, "", null, ({ name, node, pods }: CachedNode) => {
+  for (const [, { name, node, pods }] of mapEntries(cache.nodes)) {
     const info = infos.get(name);
     infos.delete(name);
-    if (node === null) {
-      if (info !== undefined) wrong = `with ${name}, which is deleted, in its snapshot`;
-    } else if (info === undefined) wrong = `without ${name} in its snapshot`;
-    else if (info.node !== node) wrong = `with ${name} in an old version in its snapshot`;
-    else {
-      const ids = (list: CachedNode["pods"]) =>
-        list
-          .map(({ id, pod }) => `${id}@${pod.metadata.resourceVersion}`)
-          .sort()
-          .join(" ");
-      const labelOf = ({ pod: { metadata } }: CachedNode["pods"][number]) =>
-        `${metadata.name}@${metadata.resourceVersion}`;
-      if (ids(info.pods) !== ids(pods))
-        wrong = `with the wrong ${describeMismatch(`pods on ${name} in its snapshot`, pods.map(labelOf).sort(), info.pods.map(labelOf).sort())}`;
-    }
-    return wrong === null;
-  });
+    if (info === undefined && node === null) continue;
+    if (info === undefined) return `without ${name} in its snapshot`;
+    if (node === null) return `with ${name}, which is deleted, in its snapshot`;
+    if (info.node !== node) return `with ${name} in an old version in its snapshot`;
+    if (idsOf(info.pods) !== idsOf(pods))
+      return `with the wrong ${describeMismatch(`pods on ${name} in its snapshot`, labelsOf(pods), labelsOf(info.pods))}`;
+  }
   const [left] = infos.keys();
-  return wrong ?? (left === undefined ? null : `with ${left}, which is deleted, in its snapshot`);
+  return left === undefined ? null : `with ${left}, which is deleted, in its snapshot`;
+}
+
+function idsOf(pods: CachedNode["pods"]): string {
+  const ids = pods.map(({ id, pod }) => `${id}@${pod.metadata.resourceVersion}`);
+  return ids.sort().join(" ");
+}
+
+function labelsOf(pods: CachedNode["pods"]): readonly string[] {
+  return pods.map(({ pod: { metadata } }) => `${metadata.name}@${metadata.resourceVersion}`).sort();
 }

@@ -11,6 +11,7 @@ import type {
 } from "../../models/machinery/kinds/index.ts";
 import { HOSTNAME_LABEL, ZONE_LABEL } from "../../models/machinery/well-known.ts";
 import type { SchedulerState } from "../../models/scheduler/types.ts";
+import { cachedObject } from "../cluster/informers.ts";
 import { controllerOf, selects } from "../cluster/objects.ts";
 import { informed } from "./decisions.ts";
 
@@ -43,11 +44,8 @@ function ownSelector(state: SchedulerState, pod: Pod): LabelSelector | null {
   }
   const owner = controllerOf(pod);
   const resource = owner?.kind === "ReplicaSet" ? "replicasets" : owner?.kind === "StatefulSet" ? "statefulsets" : null;
-  const owned =
-    resource === null
-      ? undefined
-      : informed(state, resource).find(([key]) => key === `${namespace}/${owner?.name}`)?.[1];
-  const selector = (owned as ReplicaSet | StatefulSet | undefined)?.spec?.selector;
+  const owned = resource && cachedObject(state, resource, `${namespace}/${owner?.name}`);
+  const selector = (owned as ReplicaSet | StatefulSet | null)?.spec?.selector;
   Object.assign(matchLabels, selector?.matchLabels);
   const matchExpressions = selector?.matchExpressions ?? [];
   if (Object.keys(matchLabels).length === 0 && matchExpressions.length === 0) return null;

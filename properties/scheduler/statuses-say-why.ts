@@ -4,11 +4,11 @@ import { describeMismatch } from "../../src/engine/checkers/mismatch.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { cachedObject } from "../cluster/informers.ts";
 import { conditionOf, uidOf } from "../cluster/objects.ts";
-import { type Decided, decisionsOf, evidenceOf } from "./decisions.ts";
+import { checkDecisions, type Decided } from "./decisions.ts";
 import { namesNodes } from "./filters-are-exact.ts";
+import { claimKeys } from "./naive/storage.ts";
 import { type StatusPatch, statusPatchIn } from "./status-patches.ts";
 import { mayPreempt } from "./victims.ts";
-import { claimKeys } from "./volumes.ts";
 
 /**
  * Checks that, after a failed scheduling attempt, the pod's status gives the reason and the nominated node. The
@@ -21,15 +21,11 @@ export const statusesSayWhy: ClusterProperty = {
   summary: "After a failed attempt, the status of the pod gives the reason, and the node that is kept for it or none.",
   source:
     "kubernetes pkg/scheduler/schedule_one.go, handleSchedulingFailure and updatePod; kubernetes#72124; pkg/scheduler/framework/preemption/preemption.go, Preempt",
-  monitor(context) {
-    const decisions = decisionsOf(context);
-    decisions.listen((decided) => {
-      if (decided.decision.node !== "") return;
-      const wrong = whatIsWrong(decided);
-      if (wrong !== null) context.violate(`${decided.name} gets no node, but ${wrong}`, evidenceOf(decided));
-    });
-    return decisions.with();
-  },
+  monitor: (context) =>
+    checkDecisions(context, (decided) => {
+      const wrong = decided.decision.node === "" ? whatIsWrong(decided) : null;
+      return wrong && `${decided.name} gets no node, but ${wrong}`;
+    }),
 };
 
 function whatIsWrong(decided: Decided): string | null {

@@ -2,7 +2,7 @@ import type { Pod, PodDisruptionBudget } from "../../models/machinery/kinds/inde
 import { describeMismatch } from "../../src/engine/checkers/mismatch.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { keyOf } from "../cluster/objects.ts";
-import { type Decided, decisionsOf, evidenceOf, informed } from "./decisions.ts";
+import { checkDecisions, type Decided, informed } from "./decisions.ts";
 import { priorityOf } from "./feasible.ts";
 import { podsOn } from "./naive/filter.ts";
 import { requested } from "./naive/requests.ts";
@@ -15,27 +15,20 @@ export const victimsAreNeeded: ClusterProperty = {
   summary: "Preempted pods are less important, none of them could have stayed, and no other node would have cost less.",
   source:
     "kubernetes pkg/scheduler/framework/plugins/defaultpreemption/default_preemption.go, SelectVictimsOnNode; pkg/scheduler/framework/preemption/preemption.go, pickOneNodeForPreemption",
-  monitor(context) {
-    const decisions = decisionsOf(context);
-    decisions.listen((decided) => {
-      if (decided.decision.nominated === "") return;
-      const wrong = whatIsWrong(decided);
-      if (wrong !== null) context.violate(wrong, evidenceOf(decided));
-    });
-    return decisions.with();
-  },
+  monitor: (context) => checkDecisions(context, whatIsWrong),
 };
 
 function whatIsWrong(decided: Decided): string | null {
   const { preemptor: pod, decision, known, name } = decided;
   const { nominated } = decision;
+  if (nominated === "") return null;
   const victims = decision.victims.map((info) => info.pod);
   const equal = victims.find((victim) => priorityOf(victim) >= priorityOf(pod));
   if (equal !== undefined)
     return `${equal.metadata.name} of priority ${priorityOf(equal)} is preempted for ${name} of priority ${priorityOf(pod)}`;
   // The search for victims has mixed the filters' state of the earlier pod with the later one.
   if (decision.changedPod !== undefined) return null;
-  const budgets = informed(decided.state, "poddisruptionbudgets").map(([, object]) => object as PodDisruptionBudget);
+  const budgets = informed<PodDisruptionBudget>(decided.state, "poddisruptionbudgets").map(([, budget]) => budget);
   const node = known.cluster.nodes.find(({ metadata }) => metadata.name === nominated);
   const usual = node === undefined ? null : choiceOn(known, pod, node, budgets);
   if (usual === null) return `${name} is nominated to ${nominated}, but does not fit there whatever is preempted`;

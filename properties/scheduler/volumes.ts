@@ -16,8 +16,6 @@ import { matchesNode } from "../cluster/desired.ts";
 import { controllerOf, keyOf, quantityOf, selects } from "../cluster/objects.ts";
 import { claimKeys, namedClaims, type Storage } from "./naive/storage.ts";
 
-export { claimKeys };
-
 /** Why the claims of a pod keep it from a node, or null (kubernetes pkg/scheduler/framework/plugins/volumebinding). */
 export function volumeRefusal(storage: Storage, pod: Pod, node: Node): string | null {
   for (const key of claimKeys(pod)) {

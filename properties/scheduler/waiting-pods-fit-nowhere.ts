@@ -1,9 +1,10 @@
-import { mapEach, mapGet } from "../../models/kernel/index.ts";
+import { mapEntries, mapGet } from "../../models/kernel/index.ts";
 import type { Pod } from "../../models/machinery/kinds/index.ts";
-import type { CachedNode, QueuedPod, SchedulerState } from "../../models/scheduler/types.ts";
+import type { QueuedPod, SchedulerState } from "../../models/scheduler/types.ts";
 import type { ClusterProcess, ClusterProperty } from "../cluster/cluster-property.ts";
+import { cachedObject } from "../cluster/informers.ts";
 import { uidOf } from "../cluster/objects.ts";
-import { informed, knownAmong, writesOf } from "./decisions.ts";
+import { knownAmong, writesOf } from "./decisions.ts";
 import { fitsOn, onNode, waitsForNode } from "./feasible.ts";
 
 /**
@@ -56,18 +57,12 @@ export const waitingPodsFitNowhere: ClusterProperty = {
 };
 
 function feasibleIn(state: SchedulerState, waited: (pod: QueuedPod) => boolean) {
-  const waiting: QueuedPod[] = [];
-  mapEach(state.queue.pods, "", null, (queued: QueuedPod) => {
-    // Gated pods do not wait for room.
-    if (queued.place === "unschedulable" && queued.gatingPlugin === "" && waited(queued)) waiting.push(queued);
-    return true;
-  });
+  // Gated pods do not wait for room.
+  const waiting = mapEntries(state.queue.pods)
+    .map(([, queued]) => queued)
+    .filter((queued) => queued.place === "unschedulable" && queued.gatingPlugin === "" && waited(queued));
   if (waiting.length === 0) return null;
-  const nodes: CachedNode[] = [];
-  mapEach(state.cache.nodes, "", null, (cached: CachedNode) => {
-    nodes.push(cached);
-    return true;
-  });
+  const nodes = mapEntries(state.cache.nodes).map(([, cached]) => cached);
   const known = knownAmong(
     state,
     nodes.flatMap(({ node }) => node ?? []),
@@ -78,10 +73,9 @@ function feasibleIn(state: SchedulerState, waited: (pod: QueuedPod) => boolean) 
   // An assumed pod may be what another one waits for, but it is no event until the informer shows it on its node.
   const confirmed = known.cluster.pods.filter((pod) => mapGet(state.cache.pods, uidOf(pod))?.assumed !== true);
   const shown = { ...known, cluster: { ...known.cluster, pods: confirmed } };
-  const pods = new Map(informed(state, "pods"));
   for (const queued of waiting) {
-    const pod = pods.get(queued.key) as Pod | undefined;
-    if (pod === undefined || pod.metadata.uid !== queued.uid || !waitsForNode(pod)) continue;
+    const pod = cachedObject(state, "pods", queued.key) as Pod | null;
+    if (pod === null || pod.metadata.uid !== queued.uid || !waitsForNode(pod)) continue;
     const node = known.cluster.nodes.find((one) => fitsOn(known, pod, one) && fitsOn(shown, pod, one));
     if (node !== undefined) return { queued, node: node.metadata.name };
   }

@@ -3,12 +3,12 @@
  * changes. The missing hints that this file names are known findings, which `scheduler/waiting-pods-fit-nowhere`
  * reports when a pod has actually waited in vain.
  */
-import type { Node, Pod, PodAffinityTerm } from "../../../models/machinery/kinds/index.ts";
+import type { Node, Pod } from "../../../models/machinery/kinds/index.ts";
 import { valueAt } from "../../../models/machinery/meta.ts";
 import type { CSINode } from "../../../models/scheduler/framework/listers.ts";
 import { uidOf } from "../../cluster/objects.ts";
 import { priorityOf } from "../feasible.ts";
-import { isAbout, type NaiveCluster, wantsNode } from "../naive/filter.ts";
+import { isAbout, type NaiveCluster, requiredTerms, wantsNode } from "../naive/filter.ts";
 import type { Change } from "./changes.ts";
 
 const AMONG_PODS = ["PodTopologySpread", "InterPodAffinity"];
@@ -88,15 +88,11 @@ function isPromisedForNode(plugin: string, pod: Pod, before: Node | null, after:
   if (plugin !== "InterPodAffinity") return true;
   // pods-of-a-deleted-node-in-the-way
   if (after === null) return false;
-  const affinity = termsOf(pod, "podAffinity");
+  const affinity = requiredTerms(pod, "podAffinity");
   // node-for-an-avoided-pod
-  if (before === null) return affinity.length + termsOf(pod, "podAntiAffinity").length > 0;
+  if (before === null) return affinity.length + requiredTerms(pod, "podAntiAffinity").length > 0;
   // kubernetes-141354: the pods on a node without the key count as gone.
   return !wants(pod, pod) || affinity.every(({ topologyKey }) => after.metadata.labels?.[topologyKey] !== undefined);
-}
-
-function termsOf({ spec }: Pod, kind: "podAffinity" | "podAntiAffinity"): readonly PodAffinityTerm[] {
-  return spec.affinity?.[kind]?.requiredDuringSchedulingIgnoredDuringExecution ?? [];
 }
 
 /**
@@ -107,13 +103,14 @@ export const NO_NAMESPACES: NaiveCluster["namespaces"] = {};
 const NO_OBJECTS: NaiveCluster = { nodes: [], pods: [], namespaces: NO_NAMESPACES };
 
 function wants(pod: Pod, other: Pod): boolean {
-  const terms = termsOf(pod, "podAffinity");
+  const terms = requiredTerms(pod, "podAffinity");
   return terms.length > 0 && terms.every((term) => isAbout(NO_OBJECTS, pod, term, other));
 }
 
 /** Whether some anti-affinity terms of the owner select the other pod, and some do not. */
 function selectsInPart(owner: Pod, other: Pod): boolean {
-  return new Set(termsOf(owner, "podAntiAffinity").map((term) => isAbout(NO_OBJECTS, owner, term, other))).size > 1;
+  const terms = requiredTerms(owner, "podAntiAffinity");
+  return new Set(terms.map((term) => isAbout(NO_OBJECTS, owner, term, other))).size > 1;
 }
 
 /**

@@ -21,9 +21,9 @@ type Trial = readonly [before: View, after: View];
 
 /** Returns pairs of views of the cluster as a scheduler knows it, each without and with one change. */
 export function trialsOf(state: SchedulerState, change: Change): readonly Trial[] {
-  const nodes = informed(state, "nodes").map(([, node]) => node as Node);
+  const nodes = informed<Node>(state, "nodes").map(([, node]) => node);
   const pods = mapEntries(state.cache.pods).map(([, { info }]) => info.pod);
-  const objects = <O>(resource: string) => informed(state, resource).map(([, object]) => object as unknown as O);
+  const objects = <O>(resource: string) => informed<O>(state, resource).map(([, object]) => object);
   const storage = storageOf(objects);
   const view = (part: Partial<View["cluster"]>): View => ({
     cluster: { nodes, pods, namespaces: NO_NAMESPACES, ...part },

@@ -140,10 +140,14 @@ export function includes(pod: Pod, constraint: TopologySpreadConstraint, node: N
   return constraint.nodeTaintsPolicy !== "Honor" || hardTaints(node).every((taint) => tolerated(taint, pod));
 }
 
-function isSpread(cluster: NaiveCluster, pod: Pod, node: Node): boolean {
-  const constraints = (pod.spec.topologySpreadConstraints ?? []).filter(
+export function hardConstraintsOf({ spec }: Pod): readonly TopologySpreadConstraint[] {
+  return (spec.topologySpreadConstraints ?? []).filter(
     ({ whenUnsatisfiable }) => whenUnsatisfiable === "DoNotSchedule",
   );
+}
+
+function isSpread(cluster: NaiveCluster, pod: Pod, node: Node): boolean {
+  const constraints = hardConstraintsOf(pod);
   return constraints.every((constraint) => {
     const { topologyKey, maxSkew, minDomains = 1 } = constraint;
     const value = node.metadata.labels?.[topologyKey];
@@ -162,6 +166,10 @@ function isSpread(cluster: NaiveCluster, pod: Pod, node: Node): boolean {
 }
 
 // ---- Affinity
+
+export function requiredTerms({ spec }: Pod, kind: "podAffinity" | "podAntiAffinity"): readonly PodAffinityTerm[] {
+  return spec.affinity?.[kind]?.requiredDuringSchedulingIgnoredDuringExecution ?? [];
+}
 
 /** Whether an affinity term of the pod `owner` selects another pod. */
 export function isAbout(cluster: NaiveCluster, owner: Pod, term: PodAffinityTerm, other: Pod): boolean {
@@ -191,12 +199,12 @@ function isAmongFriends(cluster: NaiveCluster, pod: Pod, node: Node): boolean {
     return at === undefined ? [] : [[other, at] as const];
   });
   for (const [other, at] of there)
-    for (const term of other.spec.affinity?.podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? [])
+    for (const term of requiredTerms(other, "podAntiAffinity"))
       if (isAbout(cluster, other, term, pod) && together(term.topologyKey, at, node)) return false;
-  for (const term of pod.spec.affinity?.podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? [])
+  for (const term of requiredTerms(pod, "podAntiAffinity"))
     if (there.some(([other, at]) => isAbout(cluster, pod, term, other) && together(term.topologyKey, at, node)))
       return false;
-  const terms = pod.spec.affinity?.podAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? [];
+  const terms = requiredTerms(pod, "podAffinity");
   if (terms.length === 0) return true;
   if (terms.some(({ topologyKey }) => node.metadata.labels?.[topologyKey] === undefined)) return false;
   const friends = there.filter(([other]) => terms.every((term) => isAbout(cluster, pod, term, other)));
