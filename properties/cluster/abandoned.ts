@@ -1,10 +1,10 @@
 import type { ApiRequest } from "../../models/machinery/api.ts";
 import type { Eviction, Node, Pod, Uid } from "../../models/machinery/kinds/index.ts";
-import { OUT_OF_SERVICE_TAINT } from "../../models/machinery/well-known.ts";
 import { type CallLedger, callLedgerOf, keyOfRequest } from "./calls.ts";
 import type { ClusterContext, ClusterProcess } from "./cluster-property.ts";
 import { isTerminal, uidOf } from "./objects.ts";
 import { sharedByRun } from "./shared.ts";
+import { isOutOfService } from "./tolerations.ts";
 
 /**
  * Tracks the pods that were removed without confirmation from their kubelet: a person force-deleted them (grace period
@@ -41,7 +41,7 @@ export class Abandoned {
     this.#watchLateEnds(calls);
     this.#watchLateNodes(calls);
     ledger.on<Node>("nodes", ({ key, after }) => {
-      const isLost = after === null || after.spec?.taints?.some((taint) => taint.key === OUT_OF_SERVICE_TAINT) === true;
+      const isLost = after === null || isOutOfService(after);
       if (isLost || this.#nodes.has(key)) this.#nodes.set(key, isLost);
     });
     ledger.on<Pod>("pods", ({ key, before }) => {

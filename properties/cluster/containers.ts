@@ -1,5 +1,11 @@
 /** How properties read the containers of a pod's spec. */
-import type { Container, ContainerRestartRule, PodSpec } from "../../models/machinery/kinds/index.ts";
+import type {
+  Container,
+  ContainerRestartRule,
+  ContainerStatus,
+  Pod,
+  PodSpec,
+} from "../../models/machinery/kinds/index.ts";
 
 /** Whether an init container keeps running beside the main containers. */
 export function isSidecar({ restartPolicy }: Container): boolean {
@@ -34,4 +40,14 @@ export function restartsAfter(spec: PodSpec, container: Container, exitCode: num
 export function mayRestartAll(spec: PodSpec): boolean {
   const rules = containersOf(spec).flatMap(({ restartPolicyRules }) => restartPolicyRules ?? []);
   return rules.some(({ action }) => action === "RestartAllContainers");
+}
+
+/** The statuses of all containers of a pod, init containers first. */
+export function containerStatusesOf({ status }: Pod): readonly ContainerStatus[] {
+  return [...(status?.initContainerStatuses ?? []), ...(status?.containerStatuses ?? [])];
+}
+
+export function sidecarStatusesOf({ spec, status }: Pod): readonly ContainerStatus[] {
+  const sidecars = (spec.initContainers ?? []).filter(isSidecar).map(({ name }) => name);
+  return (status?.initContainerStatuses ?? []).filter(({ name }) => sidecars.includes(name));
 }

@@ -6,6 +6,7 @@ import { memoized } from "../../models/kernel/index.ts";
 import type {
   DaemonSet,
   Deployment,
+  KubeObject,
   Node,
   NodeSelectorRequirement,
   NodeSelectorTerm,
@@ -27,7 +28,7 @@ import {
   UNSCHEDULABLE_TAINT,
 } from "../../models/machinery/well-known.ts";
 import type { ClusterLedger, Stored } from "./ledger.ts";
-import { controllerOf, isDeleting, selects } from "./objects.ts";
+import { controllerOf, isDeleting, keyOf, selects } from "./objects.ts";
 
 /** Returns a pod template without the `pod-template-hash` label, by which a Deployment tells its ReplicaSets apart. */
 export const templateOf = memoized(({ metadata = {}, ...rest }: PodTemplateSpec): object => {
@@ -48,10 +49,10 @@ export interface DesiredPods {
 }
 
 /** The desired state of all Deployments, StatefulSets, DaemonSets and ReplicaSets without a Deployment. */
-export function desiredPods(ledger: ClusterLedger, canBe: (spec: PodSpec) => boolean): readonly DesiredPods[] {
+export function desiredPods(ledger: ClusterLedger): readonly DesiredPods[] {
   const desired: DesiredPods[] = [];
   const want = (kind: string, stored: Stored, template: PodTemplateSpec, count: number) => {
-    if (!isDeleting(stored.object) && canBe(template.spec))
+    if (!isDeleting(stored.object))
       desired.push({
         owner: `${kind} ${stored.key}`,
         images: kind === "ReplicaSet" ? null : imagesOf(template.spec),
@@ -80,13 +81,10 @@ export function desiredPods(ledger: ClusterLedger, canBe: (spec: PodSpec) => boo
 
 /** The nodes on which a DaemonSet wants a pod, by its selector, affinity and tolerations. */
 export function daemonNodes(ledger: ClusterLedger, set: DaemonSet): readonly string[] {
-  const names: string[] = [];
-  for (const { key, object: node } of ledger.all<Node>("nodes").values()) {
-    if (!selectsNode(set.spec.template.spec, node)) continue;
-    const taints = node.spec?.taints ?? [];
-    if (taints.every((taint) => toleratesAsDaemon(set, taint))) names.push(key);
-  }
-  return names.sort();
+  const isWanted = (node: Node) =>
+    selectsNode(set.spec.template.spec, node) &&
+    (node.spec?.taints ?? []).every((taint) => toleratesAsDaemon(set, taint));
+  return ledger.objects<Node>("nodes").filter(isWanted).map(keyOf).sort();
 }
 
 /** Whether the node name, the node selector and the required node affinity of a pod allow a node. */
@@ -130,13 +128,13 @@ function meets({ key, operator, values = [] }: NodeSelectorRequirement, value: s
 }
 
 /** Whether one of the tolerations matches the taint, even if only for some time. */
-export function tolerates(tolerations: readonly Toleration[], { key, value = "", effect }: Taint): boolean {
-  if (effect === "PreferNoSchedule") return true;
-  return tolerations.some((one) => {
-    if ((one.effect ?? "") !== "" && one.effect !== effect) return false;
-    if ((one.key ?? "") !== "" && one.key !== key) return false;
-    return one.operator === "Exists" || (one.value ?? "") === value;
-  });
+export function tolerates(tolerations: readonly Toleration[], taint: Taint): boolean {
+  return taint.effect === "PreferNoSchedule" || tolerations.some((one) => matchesTaint(one, taint));
+}
+
+export function matchesTaint({ key, operator, value, effect }: Toleration, taint: Taint): boolean {
+  if ((effect && effect !== taint.effect) || (key && key !== taint.key)) return false;
+  return operator === "Exists" || (value ?? "") === (taint.value ?? "");
 }
 
 /** The images of a pod's containers, in order. */
@@ -145,8 +143,8 @@ export function imagesOf({ containers }: PodSpec): string {
 }
 
 /** The topmost owner of an object, such as `Deployment default/web`; the object itself if it has none. */
-export function rootOf(ledger: ClusterLedger, stored: Stored): string {
-  const owner = controllerOf(stored.object);
+export function rootOf(ledger: ClusterLedger, object: KubeObject): string {
+  const owner = controllerOf(object);
   const above = owner === undefined ? undefined : ledger.byUid(owner.uid);
-  return above === undefined ? `${stored.object.kind} ${stored.key}` : rootOf(ledger, above);
+  return above === undefined ? `${object.kind} ${keyOf(object)}` : rootOf(ledger, above.object);
 }

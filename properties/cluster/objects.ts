@@ -6,10 +6,13 @@ import { LruMap } from "toad-cache";
 import type { ResourceName } from "../../models/machinery/api.ts";
 import type {
   Condition,
+  Container,
   KubeObject,
   LabelSelector,
   ObjectMeta,
   OwnerReference,
+  PersistentVolume,
+  PersistentVolumeClaim,
   Pod,
   PodAffinityTerm,
   StringMap,
@@ -102,6 +105,16 @@ export function selects(selector: LabelSelector | undefined, labels: StringMap |
   });
 }
 
+/** The pods that a workload or a disruption budget selects in its namespace, whoever owns them. */
+export function selectedBy(
+  { metadata, spec }: { readonly metadata: ObjectMeta; readonly spec: { readonly selector?: LabelSelector } },
+  pods: readonly Pod[],
+): readonly Pod[] {
+  return pods.filter(
+    (pod) => pod.metadata.namespace === metadata.namespace && selects(spec.selector, pod.metadata.labels),
+  );
+}
+
 /** Whether two JSON values are equal, whatever the order of their fields. Undefined fields count as absent. */
 export function same(left: unknown, right: unknown): boolean {
   if (left === right) return true;
@@ -111,14 +124,10 @@ export function same(left: unknown, right: unknown): boolean {
     const other = right as readonly unknown[];
     return left.length === other.length && left.every((item, i) => same(item, other[i]));
   }
-  return sameFields(left as Fields, right as Fields);
+  return sameExcept(left as Fields, right as Fields, null);
 }
 
 export type Fields = Readonly<Record<string, unknown>>;
-
-function sameFields(left: Fields, right: Fields): boolean {
-  return sameExcept(left, right, null);
-}
 
 /** Whether two objects are equal apart from the field `except`. */
 export function sameExcept(left: Fields, right: Fields, except: string | null): boolean {
@@ -202,9 +211,7 @@ export function quantityOf(quantity: string | number | undefined): number {
 export function requestOf({ spec }: Pod, resource: string): number {
   const own = spec.resources?.requests?.[resource];
   if (own !== undefined) return quantityOf(own) + quantityOf(spec.overhead?.[resource]);
-  const requested = (container: {
-    readonly resources?: { readonly requests?: Readonly<Record<string, string | number>> };
-  }) => quantityOf(container.resources?.requests?.[resource]);
+  const requested = (container: Container) => quantityOf(container.resources?.requests?.[resource]);
   let total = 0;
   for (const container of spec.containers) total += requested(container);
   let sidecars = 0;
@@ -215,6 +222,15 @@ export function requestOf({ spec }: Pod, resource: string): number {
       initial = Math.max(initial, sidecars);
     } else initial = Math.max(initial, sidecars + requested(container));
   return Math.max(total + sidecars, initial) + quantityOf(spec.overhead?.[resource]);
+}
+
+export function capacityOf({ spec }: PersistentVolume): number {
+  return quantityOf(spec.capacity?.["storage"]);
+}
+
+/** The storage that a claim requests, in bytes. */
+export function claimSizeOf({ spec }: PersistentVolumeClaim): number {
+  return quantityOf(spec.resources?.requests?.["storage"]);
 }
 
 /** The revision of the store at which this version of an object was written. */

@@ -2,6 +2,7 @@
 import type { ResourceName } from "../../models/machinery/api.ts";
 import type { ConfigMap, Container, KubeObject, Pod } from "../../models/machinery/kinds/index.ts";
 import { containersOf } from "./containers.ts";
+import type { Fields } from "./objects.ts";
 
 /** A Secret or ConfigMap that a pod needs, and the keys that it must have. */
 export interface Need {
@@ -9,8 +10,6 @@ export interface Need {
   readonly name: string;
   readonly keys: readonly string[];
 }
-
-type Fields = Readonly<Record<string, unknown>>;
 
 /**
  * Returns all required (not optional) references to Secrets and ConfigMaps in a part of a spec. They are recognized by

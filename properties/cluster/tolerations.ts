@@ -1,6 +1,7 @@
 /** How long a pod may stay under the NoExecute taints of a node (kubernetes pkg/controller/tainteviction). */
 import type { Micros } from "../../models/kernel/index.ts";
 import type { Node, Pod, Taint } from "../../models/machinery/kinds/index.ts";
+import { OUT_OF_SERVICE_TAINT } from "../../models/machinery/well-known.ts";
 import { tolerates } from "./desired.ts";
 import { conditionOf } from "./objects.ts";
 
@@ -24,4 +25,8 @@ export function toleratedUs({ spec: { tolerations = [] } }: Pod, taints: readonl
 
 export function isMarkedByTaint({ status }: Pod): boolean {
   return conditionOf(status?.conditions, "DisruptionTarget")?.reason === "DeletionByTaintManager";
+}
+
+export function isOutOfService({ spec }: Node): boolean {
+  return spec?.taints?.some(({ key }) => key === OUT_OF_SERVICE_TAINT) === true;
 }

@@ -1,8 +1,8 @@
 import type { Micros } from "../../models/kernel/index.ts";
 import type { KubeObject, Node, Pod } from "../../models/machinery/kinds/index.ts";
 import { rootOf, tolerates } from "../cluster/desired.ts";
-import type { ClusterLedger, Stored } from "../cluster/ledger.ts";
-import { controllerOf, keyOf } from "../cluster/objects.ts";
+import type { ClusterLedger } from "../cluster/ledger.ts";
+import { controllerOf } from "../cluster/objects.ts";
 import { evictingTaints, FOR_EVER, isMarkedByTaint, toleratedUs } from "../cluster/tolerations.ts";
 
 /**
@@ -35,10 +35,10 @@ export class Evictions {
     ledger.on<Pod>("pods", ({ before, after: pod, atUs }) => {
       if (pod === null || controllerOf(pod) === undefined) return;
       if (isMarkedByTaint(pod)) {
-        const root = this.#rootOf(pod);
+        const root = rootOf(this.#ledger, pod);
         if (!this.#latest.has(root)) this.#latest.set(root, null);
       } else if (pod.spec.nodeName && !before?.spec.nodeName && this.#stayUs(pod) !== FOR_EVER) {
-        const root = this.#rootOf(pod);
+        const root = rootOf(this.#ledger, pod);
         if (this.#latest.has(root)) this.#latest.set(root, { pod, atUs });
       }
     });
@@ -49,7 +49,7 @@ export class Evictions {
    * looks at its workload.
    */
   goOn(object: KubeObject, now: Micros): boolean {
-    const latest = this.#latest.size === 0 ? null : this.#latest.get(this.#rootOf(object));
+    const latest = this.#latest.size === 0 ? null : this.#latest.get(rootOf(this.#ledger, object));
     if (!latest) return false;
     const stayUs = this.#stayUs(latest.pod);
     const graceUs = (latest.pod.spec.terminationGracePeriodSeconds ?? 30) * 1_000_000;
@@ -63,9 +63,5 @@ export class Evictions {
   #stayUs(pod: Pod): Micros {
     const taints = evictingTaints(this.#ledger.get<Node>("nodes", pod.spec.nodeName ?? "")?.object);
     return taints.every((taint) => tolerates(pod.spec.tolerations ?? [], taint)) ? toleratedUs(pod, taints) : FOR_EVER;
-  }
-
-  #rootOf(object: KubeObject): string {
-    return rootOf(this.#ledger, { key: keyOf(object), object } as Stored);
   }
 }

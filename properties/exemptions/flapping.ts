@@ -3,18 +3,8 @@ import type { Micros } from "../../models/kernel/index.ts";
 import type { Deployment, HorizontalPodAutoscaler, KubeObject, Pod } from "../../models/machinery/kinds/index.ts";
 import type { ClusterContext } from "../cluster/cluster-property.ts";
 import { rootOf } from "../cluster/desired.ts";
-import { type ClusterLedger, clusterLedgerOf, type Stored } from "../cluster/ledger.ts";
-import {
-  conditionOf,
-  isReady,
-  joinKey,
-  keyOf,
-  microsOf,
-  phaseOf,
-  requestOf,
-  same,
-  selects,
-} from "../cluster/objects.ts";
+import { type ClusterLedger, clusterLedgerOf } from "../cluster/ledger.ts";
+import { conditionOf, isReady, joinKey, microsOf, phaseOf, requestOf, same, selectedBy } from "../cluster/objects.ts";
 
 /**
  * How long an autoscaler still counts as flapping after its last scale-down. After that time it counts as having
@@ -58,7 +48,7 @@ export class Flapping {
       const { currentReplicas = 0, desiredReplicas = 0, lastScaleTime = "" } = after.status ?? {};
       if (desiredReplicas >= currentReplicas || lastScaleTime === (before.status?.lastScaleTime ?? "")) return;
       const target = this.#ledger.get<Deployment>(`${kind.toLowerCase()}s`, key)?.object;
-      const pods = target === undefined ? [] : this.#podsOf(target);
+      const pods = target === undefined ? [] : selectedBy(target, this.#ledger.objects<Pod>("pods"));
       const isExplained = this.#warmsUp(pods, microsOf(lastScaleTime)) || haveUnequalRequests(pods, after);
       const count = isExplained ? this.#countOf(root) + 1 : 0;
       this.#streaks.set(root, { count, atUs });
@@ -68,18 +58,12 @@ export class Flapping {
   /** Whether the autoscaler of a workload keeps flapping. For a pod or ReplicaSet, this looks at its workload. */
   goesOn(object: KubeObject): boolean {
     if (this.#streaks.size === 0) return false;
-    return this.#countOf(rootOf(this.#ledger, { key: keyOf(object), object } as Stored)) >= REPETITIONS;
+    return this.#countOf(rootOf(this.#ledger, object)) >= REPETITIONS;
   }
 
   #countOf(root: string): number {
     const streak = this.#streaks.get(root);
     return streak !== undefined && this.#context.now() - streak.atUs <= RECENT_US ? streak.count : 0;
-  }
-
-  #podsOf({ metadata, spec }: Deployment): readonly Pod[] {
-    return this.#ledger
-      .objects<Pod>("pods")
-      .filter((pod) => pod.metadata.namespace === metadata.namespace && selects(spec.selector, pod.metadata.labels));
   }
 
   /** Whether one of the pods runs but is not ready, or its readiness had changed within one window of the metrics. */

@@ -72,7 +72,8 @@ export class Exemptions {
     const exemptionOf = (stored: Stored): readonly Exemption[] => {
       const reason = isDeleting(stored.object) ? null : reasonOf(stored);
       if (reason === null) return [];
-      return [{ object: rootOf(this.ledger, stored), reason: REASONS[reason], isInherent: INHERENT.includes(reason) }];
+      const object = rootOf(this.ledger, stored.object);
+      return [{ object, reason: REASONS[reason], isInherent: INHERENT.includes(reason) }];
     };
     const exemptions = () =>
       resources.flatMap((resource) => [...this.ledger.all(resource).values()].flatMap(exemptionOf));

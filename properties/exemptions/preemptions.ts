@@ -1,8 +1,8 @@
 import type { Micros } from "../../models/kernel/index.ts";
 import type { CronJob, KubeObject, Pod } from "../../models/machinery/kinds/index.ts";
 import { rootOf } from "../cluster/desired.ts";
-import type { ClusterLedger, Stored } from "../cluster/ledger.ts";
-import { controllerOf, isActive, keyOf, uidOf } from "../cluster/objects.ts";
+import type { ClusterLedger } from "../cluster/ledger.ts";
+import { controllerOf, isActive, uidOf } from "../cluster/objects.ts";
 import { nodeOfTemplate } from "../scheduler/repeated-preemptions.ts";
 import { isMarkedAsVictim } from "../scheduler/victims.ts";
 import type { Reason } from "./reasons.ts";
@@ -53,7 +53,7 @@ export class Preemptions {
 
   /** Whether each new Job of a CronJob preempts a pod of a workload, or of the workload of a pod or ReplicaSet. */
   goOn(object: KubeObject, now: Micros): boolean {
-    const latest = this.#latest.size === 0 ? undefined : this.#latest.get(this.#rootOf(object));
+    const latest = this.#latest.size === 0 ? undefined : this.#latest.get(rootOf(this.#ledger, object));
     if (latest === undefined || !latest.isRepeated || now - latest.atUs > RECENT_US) return false;
     const cronJob = this.#ledger.byUid(latest.cronJob)?.object as CronJob | undefined;
     return cronJob !== undefined && cronJob.spec.suspend !== true;
@@ -61,7 +61,7 @@ export class Preemptions {
 
   /** Returns why the same waiting pod keeps preempting a workload's pods in vain, or null if none does. */
   whyFutile(object: KubeObject, now: Micros): Reason | null {
-    const latest = this.#futile.size === 0 ? undefined : this.#futile.get(this.#rootOf(object));
+    const latest = this.#futile.size === 0 ? undefined : this.#futile.get(rootOf(this.#ledger, object));
     if (latest === undefined || now - latest.atUs > RECENT_US) return null;
     const waits = (uid: string) => isWaiting(this.#ledger.byUid(uid)?.object as Pod | undefined);
     return latest.stillWaiting.some(waits) ? "preemptedOnItsNode" : null;
@@ -71,7 +71,7 @@ export class Preemptions {
     const preemptors = this.#ledger
       .objects<Pod>("pods")
       .filter((pod) => isWaiting(pod) && (pod.spec.priority ?? 0) > (victim.spec.priority ?? 0));
-    const root = this.#rootOf(victim);
+    const root = rootOf(this.#ledger, victim);
     if (nodeOfTemplate(this.#ledger, victim)) {
       const waiting = preemptors.map(uidOf);
       const stillWaiting = waiting.filter((uid) => this.#futile.get(root)?.waiting.includes(uid));
@@ -86,10 +86,6 @@ export class Preemptions {
       this.#latest.set(root, { atUs, job: uidOf(job), cronJob: cronJob.uid, isRepeated });
       return;
     }
-  }
-
-  #rootOf(object: KubeObject): string {
-    return rootOf(this.#ledger, { key: keyOf(object), object } as Stored);
   }
 }
 

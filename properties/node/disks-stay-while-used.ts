@@ -1,11 +1,11 @@
 import type { Micros } from "../../models/kernel/index.ts";
 import { ATTACHMENTS, NO_ATTACHER, type VolumeAttachment } from "../../models/machinery/attachments.ts";
 import type { Node, PersistentVolume, Pod, Uid } from "../../models/machinery/kinds/index.ts";
-import { OUT_OF_SERVICE_TAINT } from "../../models/machinery/well-known.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { clusterLedgerOf } from "../cluster/ledger.ts";
 import { isTrue, joinKey } from "../cluster/objects.ts";
 import { runningLedgerOf } from "../cluster/running.ts";
+import { isOutOfService } from "../cluster/tolerations.ts";
 import { eachSession } from "../controllers/leaders.ts";
 import type { Sync } from "../controllers/sync.ts";
 
@@ -90,7 +90,6 @@ export const disksStayWhileUsed: ClusterProperty = {
   },
 };
 
-function mustBeAsked({ spec, status }: Node): boolean {
-  const isOut = spec?.taints?.some(({ key }) => key === OUT_OF_SERVICE_TAINT) === true;
-  return isTrue(status?.conditions, "Ready") && !isOut;
+function mustBeAsked(node: Node): boolean {
+  return isTrue(node.status?.conditions, "Ready") && !isOutOfService(node);
 }

@@ -13,7 +13,7 @@ import {
 } from "../../models/machinery/well-known.ts";
 import { compareText } from "../../src/engine/simulator/collections.ts";
 import { matchesNode } from "../cluster/desired.ts";
-import { controllerOf, keyOf, quantityOf, selects } from "../cluster/objects.ts";
+import { capacityOf, claimSizeOf, controllerOf, keyOf, quantityOf, selects } from "../cluster/objects.ts";
 import { claimKeys, namedClaims, type Storage } from "./naive/storage.ts";
 
 /** Why the claims of a pod keep it from a node, or null (kubernetes pkg/scheduler/framework/plugins/volumebinding). */
@@ -50,7 +50,7 @@ export function volumesToBind(storage: Storage, pod: Pod, node: Node) {
     .filter((claim) => waitsForConsumer(storage, claim));
   const taken = new Set<string>();
   return waiting
-    .toSorted((one, two) => sizeOf(one) - sizeOf(two))
+    .toSorted((one, two) => claimSizeOf(one) - claimSizeOf(two))
     .map((claim) => {
       const isAssigned = claim.metadata.annotations?.[SELECTED_NODE_ANNOTATION] !== undefined;
       const volume = isAssigned ? undefined : volumeFor(storage, claim, node, taken);
@@ -84,7 +84,7 @@ export function isAsGood(
 /** Whether a volume suits a claim on some node: it is reserved for the claim, or free. */
 function fits(volume: PersistentVolume, claim: PersistentVolumeClaim): boolean {
   const { spec, metadata, status } = volume;
-  if (metadata.deletionTimestamp !== undefined || capacityOf(volume) < sizeOf(claim)) return false;
+  if (metadata.deletionTimestamp !== undefined || capacityOf(volume) < claimSizeOf(claim)) return false;
   if ((spec.volumeMode ?? "Filesystem") !== (claim.spec.volumeMode ?? "Filesystem")) return false;
   const { claimRef } = spec;
   if (claimRef !== undefined)
@@ -129,19 +129,11 @@ function isMadeOnDemand(storage: Storage, claim: PersistentVolumeClaim, node: No
   const hasRoom = storage.capacities?.some(
     ({ storageClassName, nodeTopology, capacity, maximumVolumeSize = capacity }) =>
       storageClassName === claim.spec.storageClassName &&
-      quantityOf(maximumVolumeSize) >= sizeOf(claim) &&
+      quantityOf(maximumVolumeSize) >= claimSizeOf(claim) &&
       selects(nodeTopology, node.metadata.labels),
   );
   if (driver?.spec?.storageCapacity && !hasRoom) return false;
   const allows = ({ matchLabelExpressions = [] }: TopologyTerm) =>
     matchesNode({ matchExpressions: matchLabelExpressions.map((one) => ({ ...one, operator: "In" })) }, node);
   return allowedTopologies.length === 0 || (allowedTopologies as readonly TopologyTerm[]).some(allows);
-}
-
-function capacityOf({ spec }: PersistentVolume): number {
-  return quantityOf(spec.capacity?.["storage"]);
-}
-
-function sizeOf({ spec }: PersistentVolumeClaim): number {
-  return quantityOf(spec.resources?.requests?.["storage"]);
 }

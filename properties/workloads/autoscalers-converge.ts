@@ -1,7 +1,7 @@
 import type { Deployment, HorizontalPodAutoscaler, Pod } from "../../models/machinery/kinds/index.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import type { ClusterLedger, Stored } from "../cluster/ledger.ts";
-import { isDeleting, isTerminal, joinKey, namespaceOf, phaseOf, quantityOf, selects } from "../cluster/objects.ts";
+import { isDeleting, isTerminal, joinKey, namespaceOf, phaseOf, quantityOf, selectedBy } from "../cluster/objects.ts";
 import { isReadyInTheFuture } from "../exemptions/clocks.ts";
 import { exemptionsOf } from "../exemptions/index.ts";
 import type { Reason } from "../exemptions/reasons.ts";
@@ -30,10 +30,7 @@ export const autoscalersConverge: ClusterProperty = {
       const { kind, name } = (object as HorizontalPodAutoscaler).spec.scaleTargetRef;
       return ledger.get<Deployment>(`${kind.toLowerCase()}s`, joinKey(namespaceOf(key), name));
     };
-    const podsOf = ({ metadata, spec }: Deployment) =>
-      ledger
-        .objects<Pod>("pods")
-        .filter((pod) => pod.metadata.namespace === metadata.namespace && selects(spec.selector, pod.metadata.labels));
+    const podsOf = (target: Deployment) => selectedBy(target, ledger.objects<Pod>("pods"));
     // Pods that do not run, or that started in the controller's future, have no load to measure. Only the limits hold.
     const reasonOf = (autoscaler: Stored): Reason | null => {
       const target = targetOf(autoscaler);

@@ -3,7 +3,7 @@ import type { Pod, PodDisruptionBudget } from "../../models/machinery/kinds/inde
 import { callLedgerOf, keyOfRequest } from "../cluster/calls.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { apiOf } from "../cluster/informers.ts";
-import { isDeleting, isReady, isTerminal, selects } from "../cluster/objects.ts";
+import { isActive, isReady, selectedBy } from "../cluster/objects.ts";
 
 /**
  * Checks that a PodDisruptionBudget counts no more healthy pods than its controller sees ready. That count determines
@@ -30,12 +30,8 @@ export const budgetsCountReadyPods: ClusterProperty = {
         const failed = budget.status?.conditions?.some(({ reason }) => reason === "SyncFailed") === true;
         if (told === 0 || informer === undefined || failed) return;
 
-        let ready = 0;
-        for (const [, object] of mapEntries(informer.objects)) {
-          const pod = object as Pod;
-          if (pod.metadata.namespace !== budget.metadata.namespace || !isReady(pod)) continue;
-          if (!isDeleting(pod) && !isTerminal(pod) && selects(budget.spec.selector, pod.metadata.labels)) ready++;
-        }
+        const pods = mapEntries(informer.objects).map(([, pod]) => pod as Pod);
+        const ready = selectedBy(budget, pods).filter((pod) => isActive(pod) && isReady(pod)).length;
         if (told > ready)
           context.violate(
             `${id} counts ${told} healthy pods for budget ${keyOfRequest(request)}, but sees only ${ready} ready`,

@@ -51,9 +51,9 @@ export function watchConvergence<O extends Workload>(
  */
 export function withStuckPods(exemptions: Exemptions): readonly string[] {
   const { ledger } = exemptions;
-  const isStuck = ({ object }: Stored<Pod>) =>
-    isActive(object) && !isReady(object) && exemptions.ofPod(object) === null;
-  return [...new Set([...ledger.all<Pod>("pods").values()].filter(isStuck).map((pod) => rootOf(ledger, pod)))];
+  const isStuck = (pod: Pod) => isActive(pod) && !isReady(pod) && exemptions.ofPod(pod) === null;
+  const stuck = ledger.objects<Pod>("pods").filter(isStuck);
+  return [...new Set(stuck.map((pod) => rootOf(ledger, pod)))];
 }
 
 /** Describes why a pod is not ready, as in `pod default/web-x is Pending: 0/3 nodes are available`. */

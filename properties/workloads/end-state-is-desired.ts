@@ -29,7 +29,7 @@ export const endStateIsDesired: ClusterProperty = {
 
 function firstDifference(exemptions: Exemptions, running: RunningLedger): string | null {
   const { ledger } = exemptions;
-  const desired = desiredPods(ledger, () => true);
+  const desired = desiredPods(ledger);
   const blocked = new Set<string>();
   for (const resource of WORKLOADS)
     for (const stored of ledger.all(resource).values())
@@ -39,11 +39,10 @@ function firstDifference(exemptions: Exemptions, running: RunningLedger): string
   for (const stored of ledger.all<Pod>("pods").values()) {
     const { object: pod } = stored;
     if (!isActive(pod) || !isReady(pod) || exemptions.ofPod(pod) !== null || isKeptDespiteTaint(ledger, pod)) continue;
-    const root = rootOf(ledger, stored);
+    const root = rootOf(ledger, pod);
     const images = wantedImages.get(root);
     if (images === undefined) continue;
-    const found = there.get(root) ?? { count: 0, other: null };
-    there.set(root, found);
+    const found = there.getOrInsert(root, { count: 0, other: null });
     found.count++;
     if (images !== null && !blocked.has(root) && imagesOf(pod.spec) !== images)
       found.other ??= `pod ${stored.key} has ${imagesOf(pod.spec)}`;

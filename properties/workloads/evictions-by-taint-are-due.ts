@@ -2,7 +2,7 @@ import type { Node, Pod } from "../../models/machinery/kinds/index.ts";
 import { callLedgerOf, keyOfRequest } from "../cluster/calls.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { cachedObject } from "../cluster/informers.ts";
-import { FOR_EVER, toleratedUs } from "../cluster/tolerations.ts";
+import { evictingTaints, FOR_EVER, toleratedUs } from "../cluster/tolerations.ts";
 
 const REASON = "DeletionByTaintManager";
 
@@ -26,7 +26,7 @@ export const evictionsByTaintAreDue: ClusterProperty = {
         const pod = cachedObject(process.state, "pods", keyOfRequest(request)) as Pod | null;
         const node = cachedObject(process.state, "nodes", pod?.spec.nodeName ?? "") as Node | null;
         if (pod === null || node === null) return;
-        const taints = (node.spec?.taints ?? []).filter(({ effect }) => effect === "NoExecute");
+        const taints = evictingTaints(node);
         if (taints.some((taint) => toleratedUs(pod, [taint]) !== FOR_EVER)) return;
         context.violate(
           `${process.id} evicts pod ${keyOfRequest(request)} for a taint, but the pod tolerates all taints of node ${node.metadata.name}`,

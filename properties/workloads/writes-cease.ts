@@ -58,7 +58,7 @@ export const writesCease: ClusterProperty = {
       last = change;
       if (streaks === null) return;
       const object = (change.after ?? change.before)!;
-      const root = rootOf(ledger, { ...change, object });
+      const root = rootOf(ledger, object);
       if (change.resource === "pods")
         subMap(lastPods, root).set(JSON.stringify(object.metadata.labels ?? {}), object as Pod);
       const streak = streaks.get(root);
@@ -76,7 +76,7 @@ export const writesCease: ClusterProperty = {
       const agoUs = context.now() - change.atUs;
       if (agoUs > QUIET_US) return null;
       const stored = ledger.get(change.resource, change.key);
-      const of = stored === undefined ? "" : ` of ${rootOf(ledger, stored)}`;
+      const of = stored === undefined ? "" : ` of ${rootOf(ledger, stored.object)}`;
       return `${change.resource} ${change.key}${of} was written ${Math.round(agoUs / 1_000)} ms ago, at revision ${change.revision}`;
     };
     const pending = (): string | null => {
@@ -89,7 +89,7 @@ export const writesCease: ClusterProperty = {
         ),
       ];
       if (restless.length === 0) return describe(last);
-      const exempt = new Set(restless.map((stored) => rootOf(ledger, stored)));
+      const exempt = new Set(restless.map((stored) => rootOf(ledger, stored.object)));
       const pods = [
         ...restless.flatMap(({ resource, object }) => (resource === "pods" ? (object as Pod) : [])),
         ...[...exempt].flatMap((root) => [...subMap(lastPods, root).values()]),

@@ -13,7 +13,7 @@ import type {
 } from "../../../models/machinery/kinds/index.ts";
 import { UNSCHEDULABLE_TAINT } from "../../../models/machinery/well-known.ts";
 import { isSidecar } from "../../cluster/containers.ts";
-import { selectsNode } from "../../cluster/desired.ts";
+import { matchesTaint, selectsNode } from "../../cluster/desired.ts";
 import { selects } from "../../cluster/objects.ts";
 import { allocatable, requested, resourcesOf } from "./requests.ts";
 
@@ -58,12 +58,7 @@ function hardTaints(node: Node): readonly Taint[] {
 
 /** Whether one of the pod's tolerations covers the taint. */
 export function tolerated(taint: Taint, pod: Pod): boolean {
-  return (pod.spec.tolerations ?? []).some((toleration) => {
-    const sameEffect = !toleration.effect || toleration.effect === taint.effect;
-    const sameKey = !toleration.key || toleration.key === taint.key;
-    const sameValue = toleration.operator === "Exists" || (toleration.value ?? "") === (taint.value ?? "");
-    return sameEffect && sameKey && sameValue;
-  });
+  return (pod.spec.tolerations ?? []).some((toleration) => matchesTaint(toleration, taint));
 }
 
 /** Whether a node matches a pod's node selector, and at least one term of its required node affinity if it has any. */

@@ -1,7 +1,15 @@
 import type { Database } from "../../../models/controllers/database-operator/types.ts";
 import type { PersistentVolumeClaim as Claim, Pod } from "../../../models/machinery/kinds/index.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
-import { controllerOf, isDeleting, isReady, isTerminal, quantityOf, uidOf } from "../../cluster/objects.ts";
+import {
+  claimSizeOf,
+  controllerOf,
+  isDeleting,
+  isReady,
+  isTerminal,
+  quantityOf,
+  uidOf,
+} from "../../cluster/objects.ts";
 import { databaseNameOf } from "../databases.ts";
 import { count, wrongCount } from "./counts.ts";
 import { checkIdle, type Idle } from "./idle.ts";
@@ -64,7 +72,7 @@ function outdated({ spec }: Database, instances: readonly Instance[]): string | 
     pod !== undefined && isReady(pod) && !isDeleting(pod) && claim?.status?.phase === "Bound";
   if (!instances.every(isSteady)) return null;
   for (const { name, pod, claim } of instances) {
-    const size = quantityOf(claim!.spec.resources?.requests?.["storage"]);
+    const size = claimSizeOf(claim!);
     if (size < quantityOf(spec.storage)) return `the claim of ${name} is too small`;
     if (quantityOf(pod!.metadata.annotations?.["example.com/storage"]) !== size)
       return `pod ${name} was started before its claim grew`;

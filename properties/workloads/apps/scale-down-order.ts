@@ -2,6 +2,7 @@ import type { Micros } from "../../../models/kernel/index.ts";
 import type { Pod, ReplicaSet } from "../../../models/machinery/kinds/index.ts";
 import { DELETION_COST_ANNOTATION } from "../../../models/machinery/well-known.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
+import { sidecarStatusesOf } from "../../cluster/containers.ts";
 import { conditionOf, controllerOf, isActive, isReady, microsOf, phaseOf, selects } from "../../cluster/objects.ts";
 import { leadersOf } from "../../controllers/leaders.ts";
 import type { Moment, Sync } from "../../controllers/sync.ts";
@@ -82,7 +83,7 @@ function criteriaAt(set: ReplicaSet, { view, wall }: Moment): readonly Criterion
     ["shares its node with more replicas", (pod) => -count(related, ({ spec }) => spec.nodeName === pod.spec.nodeName)],
     ["has been ready for less time", (pod) => (isReady(pod) ? ageClass(readySince(pod), wall) : 0)],
     ["has restarted more often", ({ status }) => -restartsOf(status?.containerStatuses)],
-    ["has sidecars that restarted more often", (pod) => -sidecarRestartsOf(pod)],
+    ["has sidecars that restarted more often", (pod) => -restartsOf(sidecarStatusesOf(pod))],
     ["is younger", ({ metadata }) => ageClass(metadata.creationTimestamp, wall)],
   ];
 }
@@ -90,12 +91,6 @@ function criteriaAt(set: ReplicaSet, { view, wall }: Moment): readonly Criterion
 /** Returns the highest restart count among these container statuses. */
 export function restartsOf(statuses: readonly { readonly restartCount: number }[] = []): number {
   return Math.max(0, ...statuses.map(({ restartCount }) => restartCount));
-}
-
-export function sidecarRestartsOf({ spec, status }: Pod): number {
-  const isSidecar = (name: string) =>
-    spec.initContainers?.some((one) => one.name === name && one.restartPolicy === "Always");
-  return restartsOf(status?.initContainerStatuses?.filter(({ name }) => isSidecar(name)));
 }
 
 export function readySince({ status }: Pod): string | undefined {

@@ -13,7 +13,7 @@ import {
   keyOf,
   microsOf,
   scaled,
-  selects,
+  selectedBy,
 } from "../../cluster/objects.ts";
 import type { View } from "../../cluster/view.ts";
 import { leadersOf } from "../../controllers/leaders.ts";
@@ -98,7 +98,7 @@ function violationOfPods(
   if (observedGeneration !== cached.metadata.generation)
     return `with the wrong ${describeMismatch("observedGeneration", cached.metadata.generation, observedGeneration)}`;
   const { deletionTimeoutUs } = config as DisruptionConfig;
-  const pods = podsOf(cached, view).filter((pod) => !isDeleting(pod));
+  const pods = selectedBy(cached, view.all<Pod>("pods")).filter((pod) => !isDeleting(pod));
   const awaited = Object.entries(cached.status?.disruptedPods ?? {})
     .filter(([name, at]) => microsOf(at) + deletionTimeoutUs > wall && pods.some((pod) => pod.metadata.name === name))
     .map(([name]) => name);
@@ -110,16 +110,10 @@ function violationOfPods(
     : `with the wrong ${describeMismatch("currentHealthy", healthy, currentHealthy)}`;
 }
 
-function podsOf({ metadata, spec }: PodDisruptionBudget, view: View): readonly Pod[] {
-  return view
-    .all<Pod>("pods")
-    .filter((pod) => pod.metadata.namespace === metadata.namespace && selects(spec.selector, pod.metadata.labels));
-}
-
 /** Returns the `expectedPods` of a budget, or null if the size of a pod's controller is unknown. */
 function expectedOf(budget: PodDisruptionBudget, view: View): number | null {
   const { minAvailable, maxUnavailable } = budget.spec;
-  const pods = podsOf(budget, view);
+  const pods = selectedBy(budget, view.all<Pod>("pods"));
   if (maxUnavailable === undefined && typeof minAvailable !== "string")
     return minAvailable === undefined ? 0 : pods.length;
   const workloads = new Set(pods.filter(controllerOf).map((pod) => workloadOf(pod, view)));

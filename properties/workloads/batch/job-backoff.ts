@@ -3,6 +3,7 @@ import type { JobConfig } from "../../../models/controllers/job/types.ts";
 import type { Micros } from "../../../models/kernel/index.ts";
 import type { Pod } from "../../../models/machinery/kinds/index.ts";
 import { INDEX_FAILURES_ANNOTATION, INDEX_IGNORED_FAILURES_ANNOTATION } from "../../../models/machinery/well-known.ts";
+import { sidecarStatusesOf } from "../../cluster/containers.ts";
 import { conditionOf, microsOf } from "../../cluster/objects.ts";
 import { type JobFacts, numberIn } from "./job-facts.ts";
 
@@ -39,9 +40,9 @@ function streakOfIndex(pod: Pod): Streak {
 }
 
 /** Returns the best available estimate of when a pod terminated (backoff_utils.go, getFinishedTime). */
-export function finishTimeOf({ metadata, spec, status }: Pod): Micros {
-  const isSidecar = (name: string) => spec.initContainers?.find((one) => one.name === name)?.restartPolicy === "Always";
-  const sidecars = (status?.initContainerStatuses ?? []).filter(({ name }) => isSidecar(name));
+export function finishTimeOf(pod: Pod): Micros {
+  const { metadata, status } = pod;
+  const sidecars = sidecarStatusesOf(pod);
   const regular = status?.containerStatuses ?? [];
   const endsOf = (statuses: typeof regular) => statuses.flatMap(({ state }) => state?.terminated?.finishedAt ?? []);
   // Sidecars stop last, so their times suffice if those of the regular containers are unknown.

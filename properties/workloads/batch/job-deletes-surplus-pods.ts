@@ -1,9 +1,10 @@
 import type { JobConfig } from "../../../models/controllers/job/types.ts";
 import type { Pod } from "../../../models/machinery/kinds/index.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
+import { sidecarStatusesOf } from "../../cluster/containers.ts";
 import { isDeleting, isReady, microsOf, phaseOf } from "../../cluster/objects.ts";
 import { type Exchange, isAccepted } from "../../controllers/sync.ts";
-import { readySince, restartsOf, sidecarRestartsOf } from "../apps/scale-down-order.ts";
+import { readySince, restartsOf } from "../apps/scale-down-order.ts";
 import { isManagedElsewhere, isTracked } from "./job-facts.ts";
 import { type JobSync, jobSyncsOf, podDeleted, podUntracked } from "./job-syncs.ts";
 
@@ -71,7 +72,7 @@ function progressOf(pod: Pod): readonly number[] {
     isReady(pod) ? 1 : 0,
     isReady(pod) ? age(readySince(pod)) : 0,
     -restartsOf(status?.containerStatuses),
-    -sidecarRestartsOf(pod),
+    -restartsOf(sidecarStatusesOf(pod)),
     age(metadata.creationTimestamp),
   ];
 }

@@ -9,6 +9,7 @@ import {
   JOB_INDEX_ANNOTATION,
   JOB_TRACKING_FINALIZER,
 } from "../../../models/machinery/well-known.ts";
+import { containerStatusesOf } from "../../cluster/containers.ts";
 import {
   conditionOf,
   isActive,
@@ -196,10 +197,6 @@ function matches({ onExitCodes, onPodConditions = [] }: PodFailurePolicyRule, po
     .filter(({ name }) => name === (containerName ?? name))
     .map(({ state }) => state?.terminated?.exitCode ?? 0)
     .some((code) => code !== 0 && (operator === "In" ? values.includes(code) : !values.includes(code)));
-}
-
-function containerStatusesOf({ status }: Pod) {
-  return [...(status?.initContainerStatuses ?? []), ...(status?.containerStatuses ?? [])];
 }
 
 /** The indexes in a text such as `0,2-4`. */

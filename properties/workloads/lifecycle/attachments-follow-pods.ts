@@ -9,9 +9,9 @@ import type {
   PersistentVolume as Volume,
 } from "../../../models/machinery/kinds/index.ts";
 import { isNotFound } from "../../../models/machinery/status.ts";
-import { OUT_OF_SERVICE_TAINT } from "../../../models/machinery/well-known.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { isDeleting, isTerminal, uidOf } from "../../cluster/objects.ts";
+import { isOutOfService } from "../../cluster/tolerations.ts";
 import type { View } from "../../cluster/view.ts";
 import type { LeaderSession } from "../../controllers/leader-session.ts";
 import { eachSession } from "../../controllers/leaders.ts";
@@ -19,7 +19,6 @@ import type { Sync } from "../../controllers/sync.ts";
 import { type ExpectedAction, expectInTime } from "./expected-actions.ts";
 import { readinessOf } from "./node-health.ts";
 import { CLAIMS, claimKeyOf, claimUidOf, scheduledUsers, VOLUMES } from "./storage.ts";
-import { taintsOf } from "./taint-changes.ts";
 
 const CONTROLLER = "persistentvolume-attach-detach";
 const RESOURCES = [ATTACHMENTS, CLAIMS, VOLUMES, "pods", "nodes"];
@@ -112,10 +111,6 @@ function isExclusive({ spec }: Volume, attachments: readonly VolumeAttachment[])
 function hasMounted(view: View, node: Node, name: string): boolean {
   const volume = view.get<Volume>(VOLUMES, name);
   return volume !== undefined && node.status?.volumesInUse?.includes(claimKeyOf(volume)) === true;
-}
-
-function isOutOfService(node: Node): boolean {
-  return taintsOf(node).some(({ key }) => key === OUT_OF_SERVICE_TAINT);
 }
 
 /**

@@ -5,7 +5,7 @@ import type {
 } from "../../../models/machinery/kinds/index.ts";
 import { findMismatch } from "../../../src/engine/checkers/mismatch.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
-import { isDeleting, keyOf, same, uidOf, versionOf } from "../../cluster/objects.ts";
+import { capacityOf, isDeleting, keyOf, same, uidOf, versionOf } from "../../cluster/objects.ts";
 import type { View } from "../../cluster/view.ts";
 import { eachSession } from "../../controllers/leaders.ts";
 import type { Sync } from "../../controllers/sync.ts";
@@ -13,7 +13,6 @@ import { expectInTime } from "./expected-actions.ts";
 import {
   BINDER,
   CLAIMS,
-  capacityOf,
   claimKeyOf,
   claimUidOf,
   classNameOf,

@@ -5,6 +5,7 @@ import { describeMismatch } from "../../../src/engine/checkers/mismatch.ts";
 import { keyOfRequest } from "../../cluster/calls.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import {
+  claimSizeOf,
   controllerOf,
   hasFinalizer,
   isDeleting,
@@ -57,10 +58,6 @@ function wantedInstances(view: View, database: Database): readonly Instance[] {
   return Array.from({ length: database.spec.replicas }, (_, ordinal) => instanceOf(view, database, ordinal));
 }
 
-function sizeOf({ spec }: Claim): number {
-  return quantityOf(spec.resources?.requests?.["storage"]);
-}
-
 function whyUntrue(request: ApiRequest, sync: Sync): string | null {
   if (request.verb !== "update") return null;
   const database = request.object as Database;
@@ -108,10 +105,10 @@ function whyUnjustified(request: ApiRequest, sync: Sync): string | null {
   }
   if (request.verb === "delete" && (!isWanted || (pod !== undefined && isTerminal(pod)))) return null;
   if (pod === undefined || claim === undefined) return `${does} of an incomplete instance`;
-  const isSmall = sizeOf(claim) < quantityOf(database.spec.storage);
+  const isSmall = claimSizeOf(claim) < quantityOf(database.spec.storage);
   const isOld =
     pod.spec.containers[0]?.image !== database.spec.image ||
-    quantityOf(pod.metadata.annotations?.["example.com/storage"]) !== sizeOf(claim);
+    quantityOf(pod.metadata.annotations?.["example.com/storage"]) !== claimSizeOf(claim);
   if (!isSmall && (request.verb === "update" || !isOld)) return `${does}, which is as its database wants it`;
   const down = wantedInstances(view, database).find(
     (other) => other.name !== instance && !(other.pod && isReady(other.pod)),

@@ -1,10 +1,10 @@
 import type { ApiRequest } from "../../../models/machinery/api.ts";
 import type { Node, Pod } from "../../../models/machinery/kinds/index.ts";
 import { isNotFound } from "../../../models/machinery/status.ts";
-import { OUT_OF_SERVICE_TAINT } from "../../../models/machinery/well-known.ts";
 import { keyOfRequest } from "../../cluster/calls.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { conditionOf, isDeleting, isTerminal, keyOf, uidOf, versionOf } from "../../cluster/objects.ts";
+import { isOutOfService } from "../../cluster/tolerations.ts";
 import type { View } from "../../cluster/view.ts";
 import type { LeaderSession } from "../../controllers/leader-session.ts";
 import { eachSession } from "../../controllers/leaders.ts";
@@ -12,7 +12,6 @@ import type { Sync } from "../../controllers/sync.ts";
 import { Absences } from "./absences.ts";
 import { type ExpectedAction, expectInTime } from "./expected-actions.ts";
 import { readinessOf } from "./node-health.ts";
-import { taintsOf } from "./taint-changes.ts";
 
 const CONTROLLER = "pod-garbage-collector";
 
@@ -93,8 +92,7 @@ function isStranded(view: View, pod: Pod): boolean {
   const { nodeName = "" } = pod.spec;
   if (!isDeleting(pod) || nodeName === "") return isDeleting(pod);
   const node = view.get<Node>("nodes", nodeName);
-  if (node === undefined || readinessOf(node) === "True") return false;
-  return taintsOf(node).some(({ key }) => key === OUT_OF_SERVICE_TAINT);
+  return node !== undefined && readinessOf(node) !== "True" && isOutOfService(node);
 }
 
 /**

@@ -11,7 +11,16 @@ import {
   NO_PROVISIONER,
   SELECTED_NODE_ANNOTATION,
 } from "../../../models/machinery/well-known.ts";
-import { controllerOf, isDeleting, isTerminal, joinKey, keyOf, quantityOf, selects } from "../../cluster/objects.ts";
+import {
+  capacityOf,
+  claimSizeOf,
+  controllerOf,
+  isDeleting,
+  isTerminal,
+  joinKey,
+  keyOf,
+  selects,
+} from "../../cluster/objects.ts";
 import type { View } from "../../cluster/view.ts";
 
 export const BINDER = "persistentvolume-binder";
@@ -20,10 +29,6 @@ export const VOLUMES = "persistentvolumes";
 
 export function classNameOf({ metadata, spec }: Claim | Volume): string {
   return metadata.annotations?.[BETA_STORAGE_CLASS_ANNOTATION] ?? spec.storageClassName ?? "";
-}
-
-export function capacityOf({ spec }: Volume): number {
-  return quantityOf(spec.capacity?.["storage"]);
 }
 
 /** Returns the key of the claim that a volume names, or an empty string if it names none. */
@@ -46,9 +51,9 @@ export function wasBound({ metadata }: Claim): boolean {
 
 /** Returns why a volume cannot serve a claim, regardless of who has chosen it, or null if it can. */
 export function mismatchOf(volume: Volume, claim: Claim): string | null {
-  const { accessModes = [], volumeMode = "Filesystem", resources } = claim.spec;
+  const { accessModes = [], volumeMode = "Filesystem" } = claim.spec;
   if (isDeleting(volume)) return "is being deleted";
-  if (capacityOf(volume) < quantityOf(resources?.requests?.["storage"])) return "is too small";
+  if (capacityOf(volume) < claimSizeOf(claim)) return "is too small";
   if ((volume.spec.volumeMode ?? "Filesystem") !== volumeMode) return "has another volume mode";
   if (accessModes.some((mode) => volume.spec.accessModes?.includes(mode) !== true)) return "lacks an access mode";
   if (isReservedFor(volume, claim)) return null;
