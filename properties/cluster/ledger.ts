@@ -92,11 +92,8 @@ export class ClusterLedger {
 
   /** Lets a listener follow the changes of these resources, or of all (`*`), in their order. */
   on<O extends KubeObject>(resources: ResourceName | readonly ResourceName[], listener: ChangeListener<O>): void {
-    for (const resource of typeof resources === "string" ? [resources] : resources) {
-      const listeners = this.#listeners.get(resource) ?? [];
-      listeners.push(listener as ChangeListener);
-      this.#listeners.set(resource, listeners);
-    }
+    for (const resource of typeof resources === "string" ? [resources] : resources)
+      this.#listeners.getOrInsert(resource, []).push(listener as ChangeListener);
   }
 
   /** Lets a listener follow writes of keys with this prefix that hold no object of the API. */
@@ -156,11 +153,9 @@ export class ClusterLedger {
    * Returns the changes of a revision, or undefined if they have been discarded or the revision is still in the future.
    */
   changesAt(revision: Revision): readonly Change[] | undefined {
-    return this.#recent[revision % REVISIONS_MAX]?.[0]?.revision === revision
-      ? this.#recent[revision % REVISIONS_MAX]
-      : revision > this.revision - REVISIONS_MAX && revision <= this.revision
-        ? []
-        : undefined;
+    const changes = this.#recent[revision % REVISIONS_MAX];
+    if (changes?.[0]?.revision === revision) return changes;
+    return revision > this.revision - REVISIONS_MAX && revision <= this.revision ? [] : undefined;
   }
 
   /** Returns the change that wrote this version of an object, or undefined if it has been discarded. */
@@ -219,7 +214,7 @@ export class ClusterLedger {
   #revision(revision: Revision, events: readonly KeyValue[], now: Micros): void {
     const changes: Change[] = [];
     for (const kv of events) {
-      const place = this.#placeOf(kv.key);
+      const place = this.#places.getOrInsertComputed(kv.key, placeOf);
       if (place === null) {
         for (const { prefix, listener } of this.#others)
           if (kv.key.startsWith(prefix)) listener(kv.key, kv.version === 0 ? null : kv.value, revision);
@@ -257,11 +252,7 @@ export class ClusterLedger {
   }
 
   #remember(change: Change): void {
-    const changes = this.#changes.get(change.resource);
-    if (changes === undefined) {
-      this.#changes.set(change.resource, [change]);
-      return;
-    }
+    const changes = this.#changes.getOrInsertComputed(change.resource, () => []);
     changes.push(change);
     while (changes[0]!.revision < this.knownFrom) changes.shift();
   }
@@ -291,15 +282,6 @@ export class ClusterLedger {
   #tell(change: Change): void {
     for (const listener of this.#listeners.get(change.resource) ?? []) listener(change);
     for (const listener of this.#listeners.get("*") ?? []) listener(change);
-  }
-
-  #placeOf(key: string): Place | null {
-    let place = this.#places.get(key);
-    if (place === undefined) {
-      place = placeOf(key);
-      this.#places.set(key, place);
-    }
-    return place;
   }
 }
 
@@ -337,12 +319,7 @@ export function placeOf(storeKey: string): Place | null {
 
 /** Returns the inner map stored under a key, and creates it if there is none. */
 export function subMap<K, L, V>(maps: Map<K, Map<L, V>>, key: K): Map<L, V> {
-  let map = maps.get(key);
-  if (map === undefined) {
-    map = new Map();
-    maps.set(key, map);
-  }
-  return map;
+  return maps.getOrInsertComputed(key, () => new Map());
 }
 
 /** Returns the objects of a resource at a revision, by key, or null if the ledger has discarded some of them. */

@@ -25,7 +25,6 @@ const BUILT_IN_GATES = ["PodScheduled", "PodReadyToStartContainers", "Initialize
 /** Predicts from the scenario's configured program behaviours whether a pod can ever become ready, or terminate. */
 export class Programs {
   readonly #processes: readonly ClusterProcess[];
-  #behaviours: readonly Behaviour[] | null = null;
   readonly #byImage = new Map<string, Behaviour | undefined>();
 
   constructor({ processes }: ClusterContext) {
@@ -108,9 +107,7 @@ export class Programs {
   }
 
   #of({ image = "" }: Container): Behaviour | undefined {
-    this.#behaviours ??= behavioursOf(this.#processes);
-    if (!this.#byImage.has(image)) this.#byImage.set(image, behaviourOfImage(this.#behaviours, image));
-    return this.#byImage.get(image);
+    return this.#byImage.getOrInsertComputed(image, () => behaviourOfImage(behavioursOf(this.#processes), image));
   }
 }
 

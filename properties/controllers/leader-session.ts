@@ -7,7 +7,7 @@ import { isNotFound, isSuccess } from "../../models/machinery/status.ts";
 import type { Evidence } from "../../src/engine/checkers/property.ts";
 import type { ClusterContext, ClusterInput, ClusterProcess } from "../cluster/cluster-property.ts";
 import { eachChangedInformer } from "../cluster/informers.ts";
-import { type ClusterLedger, clusterLedgerOf } from "../cluster/ledger.ts";
+import { type ClusterLedger, clusterLedgerOf, subMap } from "../cluster/ledger.ts";
 import { View } from "../cluster/view.ts";
 import type { ControllerEvent, ControllerReport, ControllerStep } from "./events.ts";
 import { ControllerStatus } from "./status.ts";
@@ -159,8 +159,7 @@ export class LeaderSession {
    * these only from the first call on.
    */
   latestSyncs<O extends KubeObject = KubeObject>(controller: string): ReadonlyMap<string, Sync<O>> {
-    if (!this.#latest.has(controller)) this.#latest.set(controller, new Map());
-    return this.#latest.get(controller) as Map<string, Sync<O>>;
+    return subMap(this.#latest, controller) as Map<string, Sync<O>>;
   }
 
   /**

@@ -1,6 +1,7 @@
 import type { KubeletConfig } from "../../models/kubelet/types.ts";
 import type { RuntimeContainer } from "../../models/runtime/types.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
+import { subMap } from "../cluster/ledger.ts";
 import { runningLedgerOf } from "../cluster/running.ts";
 import { backoffUs } from "./kubelet/pods.ts";
 import { lastBefore } from "./restarts-follow-policy.ts";
@@ -34,8 +35,7 @@ export const crashLoopsBackOff: ClusterProperty = {
         if (container.createdAt < (bootedAt.get(process.host) ?? -Infinity)) return;
         const before = lastBefore(process.state, container);
         if (before?.state !== "exited" || before.hash !== container.hash) return;
-        const counts = restarts.get(process.host) ?? new Map<string, Restart>();
-        restarts.set(process.host, counts);
+        const counts = subMap(restarts, process.host);
         const key = `${container.podUid}/${container.container}/${container.hash}`;
         const last = counts.get(key);
         // A runtime that dies before it has recorded a kill finds the container running again.
@@ -43,14 +43,11 @@ export const crashLoopsBackOff: ClusterProperty = {
         const count = last === undefined || mayBeForgotten(last, before, container, config) ? 1 : last.count + 1;
         // Failed restarts count for the kubelet too, so a first wait above the limit may be over.
         const waitUs = backoffUs(count - 1, config.backoffUs, config.backoffMaxUs);
-        counts.set(key, {
-          id: container.id,
-          count,
-          dueAt: before.finishedAt + Math.min(waitUs, config.backoffMaxUs),
-        });
+        const dueAt = before.finishedAt + Math.min(waitUs, config.backoffMaxUs);
+        counts.set(key, { id: container.id, count, dueAt });
         const waitedUs = container.createdAt - before.finishedAt;
         // A negative wait means that the calendar clock was set back.
-        if (waitedUs < 0 || container.createdAt >= counts.get(key)!.dueAt) return;
+        if (waitedUs < 0 || container.createdAt >= dueAt) return;
         context.violate(
           `restart ${count} of container ${container.container} of pod ${container.podNamespace}/${container.podName} at ${process.id} comes only ${waitedUs / 1000} ms after its end`,
           { uid: container.podUid, attempt: container.attempt },

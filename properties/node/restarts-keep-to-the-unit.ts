@@ -45,8 +45,7 @@ function checkContainerUnit(
 ): void {
   if (kubelet.state.kind !== "kubelet") return;
   const { podUid } = request;
-  const known = stopped.get(kubelet.host) ?? new Set();
-  stopped.set(kubelet.host, known);
+  const known = stopped.getOrInsertComputed(kubelet.host, () => new Set());
   if (request.kind === "stopPodSandbox") {
     const ready = sandboxes.filter((one) => one.podUid === podUid && one.state === "ready");
     const isOnly = ready.length === 1 && ready[0]!.id === request.sandboxId;

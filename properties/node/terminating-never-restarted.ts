@@ -28,7 +28,7 @@ export const terminatingNeverRestarted: ClusterProperty = {
       concerns: { changes: ["workers"], messages: ["criCall"], notes: [] },
       onStep({ id, index }, before, after) {
         if (after.kind !== "kubelet") return;
-        const known = setOf(terminating, index);
+        const known = terminating.getOrInsertComputed(index, () => new Set());
         mapDifference((before as KubeletState).workers, after.workers, (uid, old, now) => {
           if (now === undefined) return;
           if (now.phase !== "sync") known.add(uid);
@@ -71,10 +71,4 @@ function workerOf({ state }: ClusterProcess, uid: Uid): PodWorker | undefined {
 
 function nameOf({ namespace, name }: PodWorker): string {
   return `${namespace}/${name}`;
-}
-
-function setOf(sets: Map<number, Set<Uid>>, index: number): Set<Uid> {
-  const known = sets.get(index) ?? new Set();
-  sets.set(index, known);
-  return known;
 }

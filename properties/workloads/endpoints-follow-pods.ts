@@ -1,7 +1,7 @@
 import type { EndpointSlice, Pod, Service } from "../../models/machinery/kinds/index.ts";
 import { SERVICE_NAME_LABEL } from "../../models/machinery/well-known.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
-import { type ClusterLedger, clusterLedgerOf } from "../cluster/ledger.ts";
+import { type ClusterLedger, clusterLedgerOf, subMap } from "../cluster/ledger.ts";
 import { controllerOf, isDeleting, isReady, isTerminal, namespaceOf, selects, uidOf } from "../cluster/objects.ts";
 
 /**
@@ -88,8 +88,7 @@ function toldIn(ledger: ClusterLedger, orphans: ReadonlySet<string>): Map<string
     if (name === undefined || isDeleting(object)) continue;
     const service = `${namespaceOf(key)}/${name}`;
     if (orphans.has(uidOf(object)) && ledger.get("services", service) === undefined) continue;
-    const endpoints = told.get(service) ?? new Map();
-    told.set(service, endpoints);
+    const endpoints = subMap(told, service);
     for (const { addresses, conditions, targetRef } of object.endpoints ?? [])
       for (const address of addresses) add(endpoints, address, targetRef?.name ?? "", conditions?.ready ?? true);
   }

@@ -143,10 +143,9 @@ function followPod(pods: Map<Uid, Map<Uid, Outcome>>, { before, after, revision 
   const { uid } = pod.metadata;
   if (uid === undefined || (owner !== undefined && owner.kind !== "Job")) return;
   // An orphaned pod may still count for its former Job, whose controller may not have heard of the change.
-  const known = owner === undefined ? formerJobOf(pods, uid) : subMap(pods, owner.uid);
+  const known = owner === undefined ? pods.values().find((ofJob) => ofJob.has(uid)) : subMap(pods, owner.uid);
   if (known === undefined) return;
-  const outcome = known.get(uid) ?? { succeeded: false, failed: false };
-  known.set(uid, outcome);
+  const outcome = known.getOrInsert(uid, { succeeded: false, failed: false });
   // Adoption gives a pod a new tracking finalizer, even if it has ended. So a pod that was counted before it lost its
   // owner counts once more (job_controller.go, getPodsForJob).
   if (
@@ -158,11 +157,6 @@ function followPod(pods: Map<Uid, Map<Uid, Outcome>>, { before, after, revision 
     known.set(`${uid} before ${revision}`, { ...outcome });
   if (phaseOf(pod) === "Succeeded") outcome.succeeded = true;
   else if (after === null || isDeleting(pod) || isTerminal(pod)) outcome.failed = true;
-}
-
-function formerJobOf(pods: Map<Uid, Map<Uid, Outcome>>, uid: Uid): Map<Uid, Outcome> | undefined {
-  for (const known of pods.values()) if (known.has(uid)) return known;
-  return undefined;
 }
 
 function checkCounts(

@@ -3,6 +3,7 @@ import type { Uid } from "../../models/machinery/kinds/index.ts";
 import type { CallLedger } from "../cluster/calls.ts";
 import type { ClusterProcess } from "../cluster/cluster-property.ts";
 import { apiOf } from "../cluster/informers.ts";
+import { subMap } from "../cluster/ledger.ts";
 import { controllerOf } from "../cluster/objects.ts";
 import { leadOf } from "./leaders.ts";
 
@@ -22,9 +23,7 @@ export class LateCreations {
       resources: ["pods"],
       called: ({ id, request }, process) => {
         if (request.verb !== "create" || request.resource !== "pods" || request.subresource !== "") return;
-        const uid = controllerOf(request.object)?.uid ?? "";
-        if (!this.#open.has(uid)) this.#open.set(uid, new Map());
-        this.#open.get(uid)!.set(id, process);
+        subMap(this.#open, controllerOf(request.object)?.uid ?? "").set(id, process);
       },
       answered: ({ id, request }) => {
         if (request.verb === "create" && request.resource === "pods")
@@ -35,11 +34,8 @@ export class LateCreations {
 
   /** Records that a pod of this owner was stored. Must be called for each new pod of the owner. */
   made(owner: Uid): void {
-    for (const [id, process] of this.#open.get(owner) ?? []) {
-      if (!this.#isLate(id, process)) continue;
-      if (!this.#late.has(owner)) this.#late.set(owner, new Set());
-      this.#late.get(owner)!.add(id);
-    }
+    for (const [id, process] of this.#open.get(owner) ?? [])
+      if (this.#isLate(id, process)) this.#late.getOrInsert(owner, new Set()).add(id);
   }
 
   /** Returns the maximum number of an owner's pods that may have come from requests of former leaders. */

@@ -34,8 +34,7 @@ export const autoscalersSyncPeriodically: ClusterProperty = {
       const { syncUs } = status.config as AutoscalerConfig;
       for (const autoscaler of leader.view.all(AUTOSCALERS)) {
         const key = keyOf(autoscaler);
-        if (!periods.has(key)) periods.set(key, leader.nowUs);
-        const waitUs = (status.dueAt(key) ?? Number.POSITIVE_INFINITY) - periods.get(key)!;
+        const waitUs = (status.dueAt(key) ?? Number.POSITIVE_INFINITY) - periods.getOrInsert(key, leader.nowUs);
         if (waitUs <= syncUs || status.worksOn(key)) continue;
         const planned = Number.isFinite(waitUs) ? `a sync only after ${Math.round(waitUs / 1000)} ms` : "no sync";
         violate(`plans ${planned} for HorizontalPodAutoscaler ${key}, but its period is ${syncUs / 1000} ms`, {

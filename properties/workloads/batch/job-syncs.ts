@@ -4,6 +4,7 @@ import type { Micros, ProcessId } from "../../../models/kernel/index.ts";
 import type { Job, Pod, Uid } from "../../../models/machinery/kinds/index.ts";
 import type { Monitor } from "../../../src/engine/checkers/property.ts";
 import type { ClusterContext } from "../../cluster/cluster-property.ts";
+import { subMap } from "../../cluster/ledger.ts";
 import { controllerOf, isActive, isDeleting, selects, uidOf } from "../../cluster/objects.ts";
 import { sharedByRun } from "../../cluster/shared.ts";
 import type { View } from "../../cluster/view.ts";
@@ -123,10 +124,7 @@ class JobSyncs {
   }
 
   #memoryOf(leader: LeaderSession, job: Job): Memory {
-    const memories = this.#memories.get(leader) ?? new Map<Uid, Memory>();
-    const memory = memories.get(uidOf(job)) ?? { released: new Set(), streak: NO_STREAK };
-    this.#memories.set(leader, memories.set(uidOf(job), memory));
-    return memory;
+    return subMap(this.#memories, leader).getOrInsert(uidOf(job), { released: new Set(), streak: NO_STREAK });
   }
 }
 

@@ -115,8 +115,7 @@ function followZoneSizes(session: LeaderSession, health: NodeHealth): SizesOf {
   const groupOf = (node: Node | undefined) => (node !== undefined && isCounted(node) ? zoneOf(node) : null);
   /** Returns a zone's set of nodes just before it is changed, and records the zone's size if it may be disrupted. */
   const changing = (zone: string) => {
-    const names = members.get(zone) ?? new Set();
-    members.set(zone, names);
+    const names = members.getOrInsert(zone, new Set());
     const lost = [...names].filter((name) => health.mayBe(name, "False", "Unknown", "none")).length;
     if (lost > 2) sizes.set(zone, (sizes.get(zone) ?? new Set<number>()).add(names.size));
     return names;

@@ -212,7 +212,5 @@ const BY_TERM = new WeakMap<LeaderSession, NodeHealth>();
 
 /** Returns the node health tracker that all properties share during one manager's leadership. */
 export function nodeHealthOf(session: LeaderSession): NodeHealth {
-  const health = BY_TERM.get(session) ?? new NodeHealth(session);
-  BY_TERM.set(session, health);
-  return health;
+  return BY_TERM.getOrInsertComputed(session, () => new NodeHealth(session));
 }

@@ -38,8 +38,7 @@ export const podGcTakesWhatIsDue: ClusterProperty = {
     const chosenIn = new WeakMap<Sync, View>();
     session.checkRequests(CONTROLLER, (request, sync) => {
       if (request.resource !== "pods") return null;
-      const view = chosenIn.get(sync) ?? session.view;
-      chosenIn.set(sync, view);
+      const view = chosenIn.getOrInsert(sync, session.view);
       const key = keyOfRequest(request);
       const pod = view.get<Pod>("pods", key);
       if (pod === undefined) return `collects pod ${key}, which it has not seen`;
