@@ -58,3 +58,13 @@ export function sometimes({ id, components, source, changes, calls, watch }: Sit
     },
   };
 }
+
+/** Returns the `watch` of a situation that is reached when a process emits this note. */
+export function watchNote(note: string): NonNullable<Situation["watch"]> {
+  return (reach) => ({
+    concerns: { changes: [], messages: [], notes: [note] },
+    onNote(_process, name) {
+      if (name === note) reach();
+    },
+  });
+}

@@ -2,7 +2,7 @@ import type { PodWorker } from "../../models/kubelet/types.ts";
 import type { CriRequest } from "../../models/runtime/types.ts";
 import { describeMismatch, findMismatch } from "../../src/engine/checkers/mismatch.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
-import { containerText, hostPortsOf, newest, podText, statusNamed } from "./kubelet/pods.ts";
+import { containerText, hostPortsOf, isRunning, newest, podText, statusNamed } from "./kubelet/pods.ts";
 import type { KubeletView } from "./kubelet/view.ts";
 import { type KubeletListener, watchKubelets } from "./kubelet/watch.ts";
 
@@ -48,10 +48,9 @@ function wrongSandbox(
   worker: PodWorker,
   { attempt, hostNetwork, hostPorts }: CriRequest & { readonly kind: "runPodSandbox" },
 ): string | null {
-  const { sandboxes, containers } = kubelet.snapshot(worker);
-  if (sandboxes.some(({ state }) => state === "ready") || containers.some(({ state }) => state === "running"))
-    return "while the old one runs";
-  const next = (sandboxes[0]?.attempt ?? -1) + 1;
+  const snapshot = kubelet.snapshot(worker);
+  if (isRunning(snapshot)) return "while the old one runs";
+  const next = (snapshot.sandboxes[0]?.attempt ?? -1) + 1;
   if (attempt !== next) return `with the wrong ${describeMismatch("attempt", next, attempt)}`;
   if (hostNetwork !== (worker.pod.spec.hostNetwork === true))
     return `with the wrong ${describeMismatch("hostNetwork", !hostNetwork, hostNetwork)}`;

@@ -3,7 +3,7 @@ import type { RuntimeContainer } from "../../models/runtime/types.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { subMap } from "../cluster/ledger.ts";
 import { runningLedgerOf } from "../cluster/running.ts";
-import { backoffUs } from "./kubelet/pods.ts";
+import { backoffUs, realText } from "./kubelet/pods.ts";
 import { lastBefore } from "./restarts-follow-policy.ts";
 
 /**
@@ -49,7 +49,7 @@ export const crashLoopsBackOff: ClusterProperty = {
         // A negative wait means that the calendar clock was set back.
         if (waitedUs < 0 || container.createdAt >= dueAt) return;
         context.violate(
-          `restart ${count} of container ${container.container} of pod ${container.podNamespace}/${container.podName} at ${process.id} comes only ${waitedUs / 1000} ms after its end`,
+          `restart ${count} of ${realText(container)} at ${process.id} comes only ${waitedUs / 1000} ms after its end`,
           { uid: container.podUid, attempt: container.attempt },
         );
       },

@@ -1,9 +1,10 @@
-import { mapDifference, mapEach, mapGet } from "../../models/kernel/index.ts";
+import { mapDifference, mapGet } from "../../models/kernel/index.ts";
 import type { KubeletState, PodWorker } from "../../models/kubelet/types.ts";
 import type { Uid } from "../../models/machinery/kinds/index.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { requestOf } from "../cluster/objects.ts";
-import { isCritical } from "./kubelet/pods.ts";
+import { isBeingEvicted, isCritical, podText } from "./kubelet/pods.ts";
+import { workersOf } from "./kubelet/resources.ts";
 
 export const evictionTakesTheFirst: ClusterProperty = {
   id: "node/eviction-takes-the-first",
@@ -24,14 +25,14 @@ export const evictionTakesTheFirst: ClusterProperty = {
         const [victim] = victims;
         if (victim === undefined) return;
         const known = before as KubeletState;
-        const other = victims.length > 1 ? victims[1]! : beingEvicted(known);
+        const other = victims.length > 1 ? victims[1]! : workersOf(known).find(isBeingEvicted);
         if (other !== undefined) {
-          context.violate(`${id} evicts pod ${nameOf(victim)} while pod ${nameOf(other)} is being evicted`, {});
+          context.violate(`${id} evicts ${podText(victim)} while ${podText(other)} is being evicted`, {});
           return;
         }
         const first = firstOf(known, victim.uid);
-        if (first !== null)
-          context.violate(`${id} evicts pod ${nameOf(victim)} before pod ${nameOf(first)}`, {
+        if (first !== undefined)
+          context.violate(`${id} evicts ${podText(victim)} before ${podText(first)}`, {
             evicted: rankOf(known, victim),
             first: rankOf(known, first),
           });
@@ -40,26 +41,16 @@ export const evictionTakesTheFirst: ClusterProperty = {
   },
 };
 
-function beingEvicted({ workers }: KubeletState): PodWorker | undefined {
-  let found: PodWorker | undefined;
-  mapEach(workers, "", null, (worker) => {
-    if (worker.phase === "terminating" && worker.cause === "evicted") found ??= worker;
-  });
-  return found;
-}
-
 /**
- * Returns a pod that the kubelet should have evicted under memory pressure before the one with this UID, or null if
- * there is none.
+ * Returns a pod that the kubelet should have evicted under memory pressure before the one with this UID, or undefined
+ * if there is none.
  */
-function firstOf(kubelet: KubeletState, uid: Uid): PodWorker | null {
+function firstOf(kubelet: KubeletState, uid: Uid): PodWorker | undefined {
   const victim = rankOf(kubelet, mapGet(kubelet.workers, uid)!);
-  let first: PodWorker | null = null;
-  mapEach(kubelet.workers, "", null, (worker) => {
-    if (worker.uid === uid || worker.phase !== "sync" || worker.source !== "api") return;
-    if (!isCritical(worker.pod) && isBefore(rankOf(kubelet, worker), victim)) first ??= worker;
+  return workersOf(kubelet).find((worker) => {
+    if (worker.uid === uid || worker.phase !== "sync" || worker.source !== "api") return false;
+    return !isCritical(worker.pod) && isBefore(rankOf(kubelet, worker), victim);
   });
-  return first;
 }
 
 interface Rank {
@@ -71,7 +62,7 @@ interface Rank {
 function rankOf({ runtime }: KubeletState, worker: PodWorker): Rank {
   let used = 0;
   for (const { memoryBytes } of mapGet(runtime.pods, worker.uid)?.containers ?? []) used += memoryBytes;
-  return { priority: priorityOf(worker), aboveBytes: used - requestOf(worker.pod, "memory") };
+  return { priority: worker.pod.spec.priority ?? 0, aboveBytes: used - requestOf(worker.pod, "memory") };
 }
 
 function isBefore(one: Rank, other: Rank): boolean {
@@ -80,12 +71,4 @@ function isBefore(one: Rank, other: Rank): boolean {
   if (a !== b) return a;
   if (one.priority !== other.priority) return one.priority < other.priority;
   return one.aboveBytes > other.aboveBytes;
-}
-
-function priorityOf({ pod }: PodWorker): number {
-  return pod.spec.priority ?? 0;
-}
-
-function nameOf({ namespace, name }: PodWorker): string {
-  return `${namespace}/${name}`;
 }

@@ -1,6 +1,6 @@
-import { mapEach } from "../../models/kernel/index.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
-import { isCritical, podText } from "./kubelet/pods.ts";
+import { isBeingEvicted, isCritical, podText } from "./kubelet/pods.ts";
+import { workersOf } from "./kubelet/resources.ts";
 import { watchKubelets } from "./kubelet/watch.ts";
 
 export const evictionsAreDue: ClusterProperty = {
@@ -27,14 +27,12 @@ export const evictionsAreDue: ClusterProperty = {
           const { now, shortNow, syncedNow, config, state } = kubelet;
           const sinceNow = now - config.evictionUs;
           if (Math.max(shortNow, syncedNow, victimNow) >= sinceNow) return;
-          let candidate: string | null = null;
-          let waits = false;
-          mapEach(state.workers, "", null, (worker) => {
-            waits ||= worker.cause === "evicted" && worker.phase === "terminating";
-            if (worker.phase === "sync" && worker.addedNow < sinceNow && !isCritical(worker.pod))
-              candidate = podText(worker);
-          });
-          if (!waits && candidate !== null) kubelet.violate(`is short of memory, and does not evict ${candidate}`);
+          const workers = workersOf(state);
+          const candidate = workers.findLast(
+            (one) => one.phase === "sync" && one.addedNow < sinceNow && !isCritical(one.pod),
+          );
+          if (candidate !== undefined && !workers.some(isBeingEvicted))
+            kubelet.violate(`is short of memory, and does not evict ${podText(candidate)}`);
         },
       };
     }),

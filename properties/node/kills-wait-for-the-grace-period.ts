@@ -2,6 +2,7 @@ import type { Micros, RequestId } from "../../models/kernel/index.ts";
 import type { RuntimeState } from "../../models/runtime/types.ts";
 import type { ClusterInput, ClusterProperty } from "../cluster/cluster-property.ts";
 import { subMap } from "../cluster/ledger.ts";
+import { realText } from "./kubelet/pods.ts";
 
 /** A request to stop a container that the runtime has accepted, and that its caller has not cancelled. */
 interface Stop {
@@ -32,9 +33,7 @@ export const killsWaitForTheGracePeriod: ClusterProperty = {
           const hasExited = old.endsNow > 0 && old.endsNow <= input.now;
           if (old.state !== "running" || hasExited || runs(old.id) || mayEnd(input, old.id, old.sandboxId)) continue;
           if (![...stops.values()].some(({ containerId, killNow }) => containerId === old.id && killNow <= input.now))
-            context.violate(
-              `${id} kills container ${old.container} of pod ${old.podNamespace}/${old.podName} too early`,
-            );
+            context.violate(`${id} kills ${realText(old)} too early`);
         }
         for (const [call, { containerId, killNow }] of stops)
           if (!runs(containerId)) stops.delete(call);

@@ -1,5 +1,6 @@
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { runningLedgerOf } from "../cluster/running.ts";
+import { realText } from "./kubelet/pods.ts";
 
 export const oneInstanceOfAContainer: ClusterProperty = {
   id: "node/one-instance-of-a-container",
@@ -17,7 +18,7 @@ export const oneInstanceOfAContainer: ClusterProperty = {
           .find((one) => one.container.container === container.container && one.container.id !== container.id);
         if (other === undefined) return;
         context.violate(
-          `container ${container.container} of pod ${container.podNamespace}/${container.podName} runs twice: ${other.container.id} at ${other.process.id}, and ${container.id} at ${process.id}`,
+          `${realText(container)} runs twice: ${other.container.id} at ${other.process.id}, and ${container.id} at ${process.id}`,
           { uid: container.podUid, first: other.container.attempt, second: container.attempt },
         );
       },

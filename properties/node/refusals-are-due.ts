@@ -2,7 +2,7 @@ import { mapGet } from "../../models/kernel/index.ts";
 import type { PodWorker } from "../../models/kubelet/types.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { isTerminal } from "../cluster/objects.ts";
-import { podText } from "./kubelet/pods.ts";
+import { isRunning, podText } from "./kubelet/pods.ts";
 import { lacking, othersThan } from "./kubelet/resources.ts";
 import type { KubeletView } from "./kubelet/view.ts";
 import { watchKubelets } from "./kubelet/watch.ts";
@@ -41,15 +41,10 @@ export function mayHold(kubelet: KubeletView, other: PodWorker, arrived: PodWork
   if (other.source === "runtime" || old?.phase === "terminated" || old?.isRemoved) return false;
   const isFirstList = before.api.informers.some(({ spec, synced }) => spec.resource === "pods" && !synced);
   // A newer pod that already runs uses its resources, in whatever order a restarted kubelet admits its pods.
-  if (isFirstList && createdAt(other) > createdAt(arrived)) return isRunning(kubelet, other);
+  if (isFirstList && createdAt(other) > createdAt(arrived)) return isRunning(kubelet.snapshot(other));
   const hasEnded = old === undefined ? isFirstList && isTerminal(other.pod) : old.cause === "terminal";
   if (!hasEnded && other.cause !== "rejected") return true;
-  return isRunning(kubelet, other);
-}
-
-function isRunning(kubelet: KubeletView, worker: PodWorker): boolean {
-  const { sandboxes, containers } = kubelet.snapshot(worker);
-  return sandboxes.some(({ state }) => state === "ready") || containers.some(({ state }) => state === "running");
+  return isRunning(kubelet.snapshot(other));
 }
 
 function createdAt({ pod }: PodWorker): string {

@@ -7,6 +7,7 @@ import { type CallLedger, callLedgerOf, keyOfRequest } from "../cluster/calls.ts
 import type { ClusterContext, ClusterProcess, ClusterProperty } from "../cluster/cluster-property.ts";
 import { containerNamed, mayRestartAll, restartsAfter } from "../cluster/containers.ts";
 import { runningLedgerOf } from "../cluster/running.ts";
+import { realText } from "./kubelet/pods.ts";
 
 /**
  * Checks that containers restart as their restart policy says, and that restart counts never decrease. A container's
@@ -103,7 +104,7 @@ function checkPolicy(
   // A container with a new image restarts whatever its policy.
   if (before.image !== now.image || restartsAfter(pod.spec, container, before.exitCode)) return;
   context.violate(
-    `container ${now.container} of pod ${now.podNamespace}/${now.podName} restarts at ${process.id} after exit code ${before.exitCode}, but ${container.restartPolicy === undefined ? "the pod's" : "its"} restartPolicy is ${policy}`,
+    `${realText(now)} restarts at ${process.id} after exit code ${before.exitCode}, but ${container.restartPolicy === undefined ? "the pod's" : "its"} restartPolicy is ${policy}`,
     { uid: now.podUid, attempt: now.attempt },
   );
 }
@@ -120,15 +121,13 @@ export function lastBefore({ containers }: RuntimeState, now: RuntimeContainer):
 
 /** Whether a status patch for the pod that was sent before this revision is still in flight. */
 function isLate(calls: CallLedger, key: string, revision: Revision): boolean {
-  for (const { request, sentAt } of calls.open())
-    if (
+  return [...calls.open()].some(
+    ({ request, sentAt }) =>
       sentAt < revision &&
       request.verb === "patch" &&
       request.subresource === "status" &&
-      keyOfRequest(request) === key
-    )
-      return true;
-  return false;
+      keyOfRequest(request) === key,
+  );
 }
 
 function checkCounts(context: ClusterContext, key: string, before: Pod, after: Pod, isLate: () => boolean): void {
@@ -157,7 +156,7 @@ function checkSurvivors(context: ClusterContext, id: string, before: RuntimeStat
   );
   if (killed !== undefined)
     context.violate(
-      `container ${killed.container} of pod ${killed.podNamespace}/${killed.podName} does not survive the restart of ${id}, which is ${runtime}${liveRestore ? " with live-restore" : ""}`,
+      `${realText(killed)} does not survive the restart of ${id}, which is ${runtime}${liveRestore ? " with live-restore" : ""}`,
       { uid: killed.podUid },
     );
 }

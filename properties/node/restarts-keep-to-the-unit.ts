@@ -2,6 +2,7 @@ import { mapGet } from "../../models/kernel/index.ts";
 import type { Uid } from "../../models/machinery/kinds/index.ts";
 import type { CriRequest, RuntimeState } from "../../models/runtime/types.ts";
 import type { ClusterContext, ClusterProcess, ClusterProperty } from "../cluster/cluster-property.ts";
+import { realText } from "./kubelet/pods.ts";
 
 /**
  * Checks that docker and containerd restart single containers, and that rkt restarts the whole pod. With docker and
@@ -74,10 +75,10 @@ function checkPodUnit(
       id !== started.id && sandboxId === started.sandboxId && container === started.container && startedAt > 0,
   );
   if (before === undefined) return;
-  context.violate(
-    `${kubelet.id} restarts only container ${started.container} of pod ${started.podNamespace}/${started.podName}, but rkt restarts whole pods`,
-    { uid: started.podUid, attempt: started.attempt },
-  );
+  context.violate(`${kubelet.id} restarts only ${realText(started)}, but rkt restarts whole pods`, {
+    uid: started.podUid,
+    attempt: started.attempt,
+  });
 }
 
 function runtimeOf({ processes }: ClusterContext, host: string): RuntimeState | null {

@@ -1,5 +1,6 @@
 import type { RuntimeContainer, RuntimeDurable, RuntimeState } from "../../models/runtime/types.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
+import { realText } from "./kubelet/pods.ts";
 
 /**
  * Checks that a runtime reports the exit of every container. `node/restarts-follow-policy` checks that a restart of the
@@ -16,8 +17,8 @@ export const runtimesReportEveryEnd: ClusterProperty = {
   monitor(context) {
     /** The disk contents of each runtime at the time of its crash. */
     const crashed = new Map<number, RuntimeDurable>();
-    const violate = (id: string, { container, podNamespace, podName }: RuntimeContainer) =>
-      context.violate(`${id} does not report how container ${container} of pod ${podNamespace}/${podName} has ended`);
+    const violate = (id: string, real: RuntimeContainer) =>
+      context.violate(`${id} does not report how ${realText(real)} has ended`);
     return {
       concerns: { changes: ["containers"], messages: [], notes: [] },
       onStep({ id }, before, after) {

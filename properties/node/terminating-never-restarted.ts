@@ -1,9 +1,10 @@
 import { mapDifference, mapGet } from "../../models/kernel/index.ts";
-import type { KubeletState, PodWorker } from "../../models/kubelet/types.ts";
+import type { KubeletState } from "../../models/kubelet/types.ts";
 import type { Pod, Uid } from "../../models/machinery/kinds/index.ts";
-import type { ClusterProcess, ClusterProperty } from "../cluster/cluster-property.ts";
+import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { clusterLedgerOf } from "../cluster/ledger.ts";
-import { isDeleting, isTerminal } from "../cluster/objects.ts";
+import { isActive } from "../cluster/objects.ts";
+import { podText } from "./kubelet/pods.ts";
 
 const STARTS: readonly string[] = ["runPodSandbox", "createContainer", "startContainer"];
 const ORDER = { sync: 0, terminating: 1, terminated: 2 } as const;
@@ -33,7 +34,7 @@ export const terminatingNeverRestarted: ClusterProperty = {
           if (now === undefined) return;
           if (now.phase !== "sync") known.add(uid);
           if (old !== undefined && ORDER[now.phase] < ORDER[old.phase])
-            context.violate(`the worker of pod ${nameOf(now)} at ${id} goes from ${old.phase} back to ${now.phase}`, {
+            context.violate(`the worker of ${podText(now)} at ${id} goes from ${old.phase} back to ${now.phase}`, {
               uid,
             });
         });
@@ -46,10 +47,10 @@ export const terminatingNeverRestarted: ClusterProperty = {
         if (message.kind !== "criCall" || !STARTS.includes(message.request.kind)) return;
         const { kind } = message.request;
         const uid = "podUid" in message.request ? message.request.podUid : "";
-        const worker = workerOf(process, uid);
         if (!terminating.get(process.index)?.has(uid)) return;
+        const worker = process.state.kind === "kubelet" ? mapGet(process.state.workers, uid) : undefined;
         context.violate(
-          `${process.id} asks its runtime to ${kind} for pod ${worker === undefined ? uid : nameOf(worker)}, which it had begun to terminate`,
+          `${process.id} asks its runtime to ${kind} for ${worker === undefined ? `pod ${uid}` : podText(worker)}, which it had begun to terminate`,
           { uid, kind },
         );
       },
@@ -62,13 +63,5 @@ export const terminatingNeverRestarted: ClusterProperty = {
  * terminate it.
  */
 function mayForget(pod: Pod | undefined): boolean {
-  return pod !== undefined && !isDeleting(pod) && !isTerminal(pod);
-}
-
-function workerOf({ state }: ClusterProcess, uid: Uid): PodWorker | undefined {
-  return state.kind === "kubelet" ? mapGet(state.workers, uid) : undefined;
-}
-
-function nameOf({ namespace, name }: PodWorker): string {
-  return `${namespace}/${name}`;
+  return pod !== undefined && isActive(pod);
 }

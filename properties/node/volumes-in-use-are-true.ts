@@ -4,6 +4,7 @@ import type { ApiRequest } from "../../models/machinery/api.ts";
 import type { Node } from "../../models/machinery/kinds/index.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { claimKeys } from "../scheduler/naive/storage.ts";
+import { workersOf } from "./kubelet/resources.ts";
 import type { KubeletView } from "./kubelet/view.ts";
 import { watchKubelets } from "./kubelet/watch.ts";
 
@@ -79,12 +80,8 @@ function wrongIn(kubelet: KubeletView, listed: readonly string[]): string | null
   return kept === undefined ? null : `${kept} as in use, although no pod uses it`;
 }
 
-function claimsUsed({ workers }: KubeletState): readonly string[] {
-  const claims: string[] = [];
-  mapEach(workers, "", null, ({ phase, pod }) => {
-    if (phase !== "terminated") claims.push(...claimKeys(pod));
-  });
-  return claims;
+function claimsUsed(state: KubeletState): readonly string[] {
+  return workersOf(state).flatMap(({ phase, pod }) => (phase === "terminated" ? [] : claimKeys(pod)));
 }
 
 /**

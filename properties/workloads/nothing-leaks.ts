@@ -2,6 +2,7 @@ import type { PersistentVolume, Pod, PodDisruptionBudget, Uid } from "../../mode
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { clusterLedgerOf } from "../cluster/ledger.ts";
 import { conditionOf, isTerminal, joinKey, namespaceOf } from "../cluster/objects.ts";
+import { realText } from "../node/kubelet/pods.ts";
 
 /**
  * Checks that eventually no container, address, volume or eviction is left of an object that is gone. Containers and
@@ -35,7 +36,7 @@ export const nothingLeaks: ClusterProperty = {
           if (status !== "up" || state.kind !== "runtime" || !hosts.has(host)) continue;
           const container = state.containers.find((one) => one.state === "running" && isGone(one.podUid));
           if (container !== undefined)
-            return `${id} runs container ${container.container} of pod ${container.podNamespace}/${container.podName} of UID ${container.podUid}, which is gone`;
+            return `${id} runs ${realText(container)} of UID ${container.podUid}, which is gone`;
           const sandbox = state.sandboxes.find((one) => one.state === "ready" && isGone(one.podUid));
           if (sandbox !== undefined)
             return `${id} keeps the sandbox of pod ${sandbox.podNamespace}/${sandbox.podName} of UID ${sandbox.podUid} and its address ${sandbox.ip}, but the pod is gone`;

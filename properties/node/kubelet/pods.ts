@@ -23,6 +23,11 @@ export function containerText(worker: PodWorker, name: string): string {
   return `container ${name} of ${podText(worker)}`;
 }
 
+/** Names a container of a runtime in the same way. */
+export function realText({ container, podNamespace, podName }: RuntimeContainer): string {
+  return `container ${container} of pod ${podNamespace}/${podName}`;
+}
+
 export function secondsText(us: number): string {
   return `${Math.round(us / 1000) / 1000} s`;
 }
@@ -33,6 +38,10 @@ export function secondsText(us: number): string {
  */
 export function isCritical({ spec }: Pod): boolean {
   return (spec.priority ?? 0) >= 2_000_000_000;
+}
+
+export function isBeingEvicted({ phase, cause }: PodWorker): boolean {
+  return phase === "terminating" && cause === "evicted";
 }
 
 /**
@@ -51,6 +60,11 @@ export function newest({ containers }: PodSnapshot, name: string, sandboxId?: st
 /** The sandbox in which containers may run: the newest one, if no other is ready. */
 export function currentSandbox({ sandboxes }: PodSnapshot): RuntimeSandbox | undefined {
   return sandboxes.every(({ state }, at) => (state === "ready") === (at === 0)) ? sandboxes[0] : undefined;
+}
+
+/** Whether a pod has a ready sandbox or a running container. */
+export function isRunning({ sandboxes, containers }: PodSnapshot): boolean {
+  return sandboxes.some(({ state }) => state === "ready") || containers.some(({ state }) => state === "running");
 }
 
 /** Whether a container has ended with an exit code that restarts all containers of its pod. */

@@ -1,16 +1,16 @@
 /** Compares the resource requests of a kubelet's pods with the capacity of its node. */
-import { mapEach } from "../../../models/kernel/index.ts";
-import type { PodWorker } from "../../../models/kubelet/types.ts";
+import { mapEntries } from "../../../models/kernel/index.ts";
+import type { KubeletState, PodWorker } from "../../../models/kubelet/types.ts";
 import { quantityOf, requestOf } from "../../cluster/objects.ts";
 import type { KubeletView } from "./view.ts";
 
+export function workersOf({ workers }: KubeletState): readonly PodWorker[] {
+  return mapEntries(workers).map(([, worker]) => worker);
+}
+
 /** Returns all pod workers of a kubelet except `worker`. */
 export function othersThan({ state }: KubeletView, worker: PodWorker): readonly PodWorker[] {
-  const others: PodWorker[] = [];
-  mapEach(state.workers, "", null, (one) => {
-    if (one !== worker) others.push(one);
-  });
-  return others;
+  return workersOf(state).filter((one) => one !== worker);
 }
 
 /**

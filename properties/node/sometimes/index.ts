@@ -1,30 +1,43 @@
 import type { ContainerStatus, Pod } from "../../../models/machinery/kinds/index.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
+import { containerStatusesOf } from "../../cluster/containers.ts";
 import type { Change } from "../../cluster/ledger.ts";
 import { isReady, phaseOf } from "../../cluster/objects.ts";
-import { type Situation, sometimes } from "../../cluster/situation.ts";
+import { type Situation, sometimes, watchNote } from "../../cluster/situation.ts";
 
-const waits = (reason: string, { after }: Change<Pod>) =>
-  containersOf(after).some(({ state }) => state?.waiting?.reason === reason);
+/** Detects a stored pod of which some container has a status that meets a condition. */
+function containerShows(meets: (status: ContainerStatus) => boolean): NonNullable<Situation["changes"]> {
+  return ["pods", ({ after }: Change<Pod>) => after !== null && containerStatusesOf(after).some(meets)];
+}
+
+/** Detects the crash of a runtime that has a container in this state. */
+function watchCrashWith(containerState: "running" | "created"): NonNullable<Situation["watch"]> {
+  return (reach) => ({
+    concerns: { changes: [], messages: [], notes: [] },
+    onCrash({ state }) {
+      if (state?.kind === "runtime" && state.containers.some((one) => one.state === containerState)) reach();
+    },
+  });
+}
 
 const SITUATIONS: readonly Situation[] = [
   {
     id: "node/sometimes/container-crash-looped",
     components: ["kubelet"],
     source: "kubernetes concepts, Pod Lifecycle: CrashLoopBackOff",
-    changes: ["pods", (change: Change<Pod>) => waits("CrashLoopBackOff", change)],
+    changes: containerShows(({ state }) => state?.waiting?.reason === "CrashLoopBackOff"),
   },
   {
     id: "node/sometimes/image-pull-backed-off",
     components: ["kubelet"],
     source: "kubernetes concepts, Images: ImagePullBackOff",
-    changes: ["pods", (change: Change<Pod>) => waits("ImagePullBackOff", change)],
+    changes: containerShows(({ state }) => state?.waiting?.reason === "ImagePullBackOff"),
   },
   {
     id: "node/sometimes/container-restarted",
     components: ["kubelet"],
     source: "kubernetes concepts, Pod Lifecycle: restartPolicy",
-    changes: ["pods", ({ after }: Change<Pod>) => containersOf(after).some(({ restartCount }) => restartCount > 0)],
+    changes: containerShows(({ restartCount }) => restartCount > 0),
   },
   {
     id: "node/sometimes/readiness-lost",
@@ -42,8 +55,7 @@ const SITUATIONS: readonly Situation[] = [
     source: "kubernetes pkg/kubelet/lifecycle/predicate.go: OutOfcpu, OutOfmemory, OutOfpods",
     changes: [
       "pods",
-      ({ after }: Change<Pod>) =>
-        phaseOf(after ?? ({} as Pod)) === "Failed" && (after?.status?.reason ?? "").startsWith("OutOf"),
+      ({ after }: Change<Pod>) => after?.status?.phase === "Failed" && (after.status.reason ?? "").startsWith("OutOf"),
     ],
   },
   {
@@ -52,7 +64,7 @@ const SITUATIONS: readonly Situation[] = [
     source: "kubernetes pkg/kubelet/eviction: Evicted",
     changes: [
       "pods",
-      ({ after }: Change<Pod>) => phaseOf(after ?? ({} as Pod)) === "Failed" && after?.status?.reason === "Evicted",
+      ({ after }: Change<Pod>) => after?.status?.phase === "Failed" && after.status.reason === "Evicted",
     ],
   },
   {
@@ -75,52 +87,27 @@ const SITUATIONS: readonly Situation[] = [
     id: "node/sometimes/runtime-restarted-with-containers",
     components: ["kubelet"],
     source: "docker: containers go with the daemon, unless live-restore; others outlive it",
-    watch(reach) {
-      return {
-        concerns: { changes: [], messages: [], notes: [] },
-        onCrash({ state }) {
-          if (state?.kind === "runtime" && state.containers.some((one) => one.state === "running")) reach();
-        },
-      };
-    },
+    watch: watchCrashWith("running"),
   },
   {
     id: "node/sometimes/container-created-and-never-started",
     components: ["kubelet"],
     source: "kubernetes#118321: the runtime dies between creating and starting a container",
-    watch(reach) {
-      return {
-        concerns: { changes: [], messages: [], notes: [] },
-        onCrash({ state }) {
-          if (state?.kind === "runtime" && state.containers.some((one) => one.state === "created")) reach();
-        },
-      };
-    },
+    watch: watchCrashWith("created"),
   },
   {
     id: "node/sometimes/creation-given-up",
     components: ["kubelet"],
     source: "containerd#4604: a creation takes longer than the kubelet waits",
-    watch(reach) {
-      return {
-        concerns: { changes: [], messages: [], notes: ["runtime/container/create-canceled"] },
-        onNote: (_process, name) => {
-          if (name === "runtime/container/create-canceled") reach();
-        },
-      };
-    },
+    watch: watchNote("runtime/container/create-canceled"),
   },
   {
     id: "node/sometimes/pod-ended-on-its-own",
     components: ["kubelet"],
     source: "kubernetes concepts, Pod Lifecycle: Succeeded",
-    changes: ["pods", ({ after }: Change<Pod>) => phaseOf(after ?? ({} as Pod)) === "Succeeded"],
+    changes: ["pods", ({ after }: Change<Pod>) => after?.status?.phase === "Succeeded"],
   },
 ];
-
-function containersOf(pod: Pod | null): readonly ContainerStatus[] {
-  return [...(pod?.status?.initContainerStatuses ?? []), ...(pod?.status?.containerStatuses ?? [])];
-}
 
 /**
  * The coverage goals for pods on their nodes, as `sometimes` properties. At least one run of a test campaign must reach

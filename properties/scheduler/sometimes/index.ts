@@ -3,7 +3,7 @@ import { SELECTED_NODE_ANNOTATION } from "../../../models/machinery/well-known.t
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import type { Change } from "../../cluster/ledger.ts";
 import { conditionOf } from "../../cluster/objects.ts";
-import { becomes, type Situation, sometimes } from "../../cluster/situation.ts";
+import { becomes, type Situation, sometimes, watchNote } from "../../cluster/situation.ts";
 import { statusPatchIn } from "../status-patches.ts";
 
 const scheduledOf = (pod: Pod | null) => conditionOf(pod?.status?.conditions, "PodScheduled");
@@ -28,12 +28,7 @@ function noted(name: string, source: string, note: string): Situation {
     id: `scheduler/sometimes/${name}`,
     components: ["scheduler", "first-decisions"],
     source,
-    watch: (reach) => ({
-      concerns: { changes: [], messages: [], notes: [note] },
-      onNote: (_process, other) => {
-        if (other === note) reach();
-      },
-    }),
+    watch: watchNote(note),
   };
 }
 
