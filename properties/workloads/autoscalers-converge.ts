@@ -7,6 +7,8 @@ import { exemptionsOf } from "../exemptions/index.ts";
 import type { Reason } from "../exemptions/reasons.ts";
 import { isAmbiguous } from "./apps/autoscaler-status.ts";
 import { requested } from "./apps/recommendation.ts";
+import { sizeOf } from "./apps/replicasets.ts";
+import { firstPending } from "./converging.ts";
 
 /** The relative error that is allowed in an autoscaler's view of the load, because it rounds the usage of each pod. */
 const ROUNDED = 0.03;
@@ -40,41 +42,29 @@ export const autoscalersConverge: ClusterProperty = {
       );
       return exemptions.ofWorkload(target) ?? reasons.find((reason) => reason !== null) ?? null;
     };
-    return exemptions.with(
-      ["horizontalpodautoscalers"],
-      {
-        pending() {
-          for (const stored of ledger.all<HorizontalPodAutoscaler>("horizontalpodautoscalers").values()) {
-            const { key, object } = stored;
-            const { kind, name } = object.spec.scaleTargetRef;
-            const target = targetOf(stored)?.object;
-            // A workload without replicas is not scaled.
-            if (target === undefined || isDeleting(target) || isDeleting(object) || target.spec.replicas === 0)
-              continue;
-            // Orphans and pods of other templates take a share of the load.
-            const pods = podsOf(target).filter((pod) => !isTerminal(pod));
-            const request = requested(target.spec.template, "cpu");
-            const isShared =
-              pods.length > (target.spec.replicas ?? 1) || pods.some((pod) => requested(pod, "cpu") !== request);
-            // A Deployment that has been paused since its creation has no pods to measure.
-            const isEmpty = target.spec.paused === true && pods.length === 0;
-            const why = whyWrong(
-              object,
-              target,
-              isShared ||
-                (isAmbiguous(object.status) && hasRival(ledger, key)) ||
-                isEmpty ||
-                podsOf(target).some(distortsMetrics) ||
-                reasonOf(stored) !== null,
-            );
-            if (why !== null)
-              return `${kind} ${namespaceOf(key)}/${name} has ${target.spec.replicas ?? 1} replicas, ${why}`;
-          }
-          return null;
-        },
-      },
-      reasonOf,
-    );
+    const whyPending = (stored: Stored<HorizontalPodAutoscaler>) => {
+      const { key, object } = stored;
+      const { kind, name } = object.spec.scaleTargetRef;
+      const target = targetOf(stored)?.object;
+      // A workload without replicas is not scaled.
+      if (target === undefined || isDeleting(target) || target.spec.replicas === 0) return null;
+      // Orphans and pods of other templates take a share of the load.
+      const pods = podsOf(target).filter((pod) => !isTerminal(pod));
+      const request = requested(target.spec.template, "cpu");
+      const isShared = pods.length > sizeOf(target) || pods.some((pod) => requested(pod, "cpu") !== request);
+      // A Deployment that has been paused since its creation has no pods to measure.
+      const isEmpty = target.spec.paused === true && pods.length === 0;
+      const isBlocked =
+        isShared ||
+        (isAmbiguous(object.status) && hasRival(ledger, key)) ||
+        isEmpty ||
+        podsOf(target).some(distortsMetrics) ||
+        reasonOf(stored) !== null;
+      const why = whyWrong(object, target, isBlocked);
+      return why && `${kind} ${namespaceOf(key)}/${name} has ${sizeOf(target)} replicas, ${why}`;
+    };
+    const pending = () => firstPending(ledger.all<HorizontalPodAutoscaler>("horizontalpodautoscalers"), whyPending);
+    return exemptions.with(["horizontalpodautoscalers"], { pending }, reasonOf);
   },
 };
 

@@ -1,12 +1,13 @@
 import type { DaemonSet, Deployment, Pod, ReplicaSet, StatefulSet } from "../../models/machinery/kinds/index.ts";
+import { compareText } from "../../src/engine/simulator/collections.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { daemonNodes } from "../cluster/desired.ts";
 import type { ClusterLedger, Stored } from "../cluster/ledger.ts";
-import { isActive, isDeleting, isReady } from "../cluster/objects.ts";
+import { isActive, isReady, uidOf } from "../cluster/objects.ts";
 import { calendarOfTheLeader } from "../exemptions/clocks.ts";
 import { type Exemptions, exemptionsOf } from "../exemptions/index.ts";
-import { isAvailable } from "./apps/counts.ts";
-import { podsOf } from "./converging.ts";
+import { count, isAvailable, sum } from "./apps/counts.ts";
+import { firstPending, podsOf } from "./converging.ts";
 import { nodeOf } from "./one-daemon-pod-on-a-node.ts";
 
 /**
@@ -59,29 +60,24 @@ function firstMiscounted(exemptions: Exemptions, isDue: IsDue): string | null {
     isCountedLate(exemptions, set)
       ? 0
       : podsOf(ledger, set.object.metadata.uid ?? "").filter(({ object }) => counts(set, object)).length;
-  for (const set of ledger.all<ReplicaSet>("replicasets").values()) {
-    const why = miscounted("ReplicaSet", set, set.object.status?.availableReplicas, due(set));
-    if (why !== null) return why;
-  }
-  for (const set of ledger.all<Deployment>("deployments").values()) {
-    if (exemptions.ofCreation(set) !== null) continue;
-    const sets = [...ledger.controlledBy<ReplicaSet>(set.object.metadata.uid ?? "", "replicasets")];
-    const there = sets.reduce((sum, one) => sum + due(one), 0);
-    const why = miscounted("Deployment", set, set.object.status?.availableReplicas, there);
-    if (why !== null) return why;
-  }
-  for (const set of ledger.all<StatefulSet>("statefulsets").values()) {
-    const why = miscounted("StatefulSet", set, set.object.status?.availableReplicas, due(set));
-    if (why !== null) return why;
-  }
-  for (const set of ledger.all<DaemonSet>("daemonsets").values()) {
-    if (exemptions.isStatusLate(set)) continue;
-    const nodes = daemonNodes(ledger, set.object);
-    const there = nodes.filter((node) => counts(set, firstPodOn(ledger, set.object, node))).length;
-    const why = miscounted("DaemonSet", set, set.object.status?.numberAvailable, there);
-    if (why !== null) return why;
-  }
-  return null;
+  const ofSet = (set: Stored<ReplicaSet | StatefulSet>) =>
+    miscounted(set, set.object.status?.availableReplicas, due(set));
+  const ofDeployment = (set: Stored<Deployment>) => {
+    if (exemptions.ofCreation(set) !== null) return null;
+    const sets = [...ledger.controlledBy<ReplicaSet>(uidOf(set.object), "replicasets")];
+    return miscounted(set, set.object.status?.availableReplicas, sum(sets, due));
+  };
+  const ofDaemonSet = (set: Stored<DaemonSet>) => {
+    if (exemptions.isStatusLate(set)) return null;
+    const there = count(daemonNodes(ledger, set.object), (node) => counts(set, firstPodOn(ledger, set.object, node)));
+    return miscounted(set, set.object.status?.numberAvailable, there);
+  };
+  return (
+    firstPending(ledger.all<ReplicaSet>("replicasets"), ofSet) ??
+    firstPending(ledger.all<Deployment>("deployments"), ofDeployment) ??
+    firstPending(ledger.all<StatefulSet>("statefulsets"), ofSet) ??
+    firstPending(ledger.all<DaemonSet>("daemonsets"), ofDaemonSet)
+  );
 }
 
 /**
@@ -98,13 +94,10 @@ function isCountedLate(exemptions: Exemptions, set: Stored<ReplicaSet | Stateful
 function firstPodOn(ledger: ClusterLedger, { metadata }: DaemonSet, node: string): Pod | null {
   const made = ({ object }: Stored<Pod>): string => object.metadata.creationTimestamp ?? "";
   const pods = podsOf(ledger, metadata.uid ?? "").filter(({ object }) => nodeOf(object) === node);
-  return (
-    pods.reduce<Stored<Pod> | null>((one, two) => (one === null || made(two) < made(one) ? two : one), null)?.object ??
-    null
-  );
+  return pods.toSorted((one, two) => compareText(made(one), made(two)))[0]?.object ?? null;
 }
 
-function miscounted(kind: string, { key, object }: Stored, told: number | undefined, there: number): string | null {
-  if (isDeleting(object) || (told ?? 0) >= there) return null;
-  return `the status of ${kind} ${key} says ${told ?? 0} available, but ${there} of its pods are ready`;
+function miscounted({ key, object }: Stored, told: number | undefined, there: number): string | null {
+  if ((told ?? 0) >= there) return null;
+  return `the status of ${object.kind} ${key} says ${told ?? 0} available, but ${there} of its pods are ready`;
 }

@@ -3,8 +3,8 @@ import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import type { ClusterLedger, Stored } from "../cluster/ledger.ts";
 import { isDeleting, isReady, isTerminal, joinKey, phaseOf, uidOf } from "../cluster/objects.ts";
 import { exemptionsOf } from "../exemptions/index.ts";
-import { isOrdered } from "./apps/statefulsets.ts";
-import { podsOf } from "./converging.ts";
+import { claimNames, isOrdered, ordinalsOf } from "./apps/statefulsets.ts";
+import { firstPending, podsByName, podsOf } from "./converging.ts";
 
 /**
  * Checks that a StatefulSet owns the claims that are to be deleted with it, even while its pods are not ready.
@@ -24,19 +24,14 @@ export const claimsHaveTheirOwner: ClusterProperty = {
       isOrdered(set.object) && isReady(pod) && exemptions.ofAvailability(set, pod) === "clock";
     const waitsForAny = (set: Stored<StatefulSet>) =>
       deletesClaims(set.object) && podsOf(ledger, uidOf(set.object)).some(({ object }) => waitsFor(set, object));
+    const whyPending = (stored: Stored<StatefulSet>) => {
+      if (!deletesClaims(stored.object) || reasonOf(stored) !== null) return null;
+      const claim = claimWithoutOwner(ledger, stored.object, (pod) => waitsFor(stored, pod));
+      return claim && `claim ${claim} does not belong to StatefulSet ${stored.key}, and would outlive it`;
+    };
     return exemptions.with(
       ["statefulsets"],
-      {
-        pending() {
-          for (const stored of ledger.all<StatefulSet>("statefulsets").values()) {
-            const { key, object: set } = stored;
-            if (isDeleting(set) || !deletesClaims(set) || reasonOf(stored) !== null) continue;
-            const claim = claimWithoutOwner(ledger, set, (pod) => waitsFor(stored, pod));
-            if (claim !== null) return `claim ${claim} does not belong to StatefulSet ${key}, and would outlive it`;
-          }
-          return null;
-        },
-      },
+      { pending: () => firstPending(ledger.all<StatefulSet>("statefulsets"), whyPending) },
       (set) => reasonOf(set) ?? (waitsForAny(set as Stored<StatefulSet>) ? "clock" : null),
     );
   },
@@ -53,9 +48,8 @@ function deletesClaims({ spec }: StatefulSet): boolean {
  * @param waitsFor whether the controller's wrong clock keeps it from counting a ready pod as available
  */
 function claimWithoutOwner(ledger: ClusterLedger, set: StatefulSet, waitsFor: (pod: Pod) => boolean): string | null {
-  const pods = new Map(podsOf(ledger, set.metadata.uid ?? "").map((pod) => [pod.object.metadata.name, pod]));
-  const start = set.spec.ordinals?.start ?? 0;
-  for (let ordinal = start; ordinal < start + (set.spec.replicas ?? 1); ordinal++) {
+  const pods = podsByName(ledger, set);
+  for (const ordinal of ordinalsOf(set)) {
     const pod = pods.get(`${set.metadata.name}-${ordinal}`);
     if (pod === undefined || isDeleting(pod.object) || isTerminal(pod.object) || waitsFor(pod.object)) return null;
     if (phaseOf(pod.object) !== "Pending" && !isReady(pod.object)) return null;
@@ -67,10 +61,8 @@ function claimWithoutOwner(ledger: ClusterLedger, set: StatefulSet, waitsFor: (p
 }
 
 function claimsOf(ledger: ClusterLedger, set: StatefulSet, { object: pod }: Stored<Pod>) {
-  return (set.spec.volumeClaimTemplates ?? []).flatMap((template) => {
-    const key = joinKey(set.metadata.namespace, `${template.metadata.name}-${pod.metadata.name}`);
-    return ledger.get<PersistentVolumeClaim>("persistentvolumeclaims", key) ?? [];
-  });
+  const keys = claimNames(set, pod.metadata.name).map((name) => joinKey(set.metadata.namespace, name));
+  return keys.flatMap((key) => ledger.get<PersistentVolumeClaim>("persistentvolumeclaims", key) ?? []);
 }
 
 function isNobodys(claim: PersistentVolumeClaim): boolean {

@@ -1,7 +1,7 @@
 import type { PersistentVolumeClaim, Pod, Uid } from "../../models/machinery/kinds/index.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { type Change, type ClusterLedger, clusterLedgerOf } from "../cluster/ledger.ts";
-import { isDeleting } from "../cluster/objects.ts";
+import { isDeleting, uidOf } from "../cluster/objects.ts";
 
 /**
  * Checks that a deleted claim stays until all pods that use it are gone. Pods that are bound to a node after the
@@ -36,11 +36,8 @@ export const claimsInUseStay: ClusterProperty = {
 
 /** The pods on nodes that have a claim, by UID. */
 export function usersOf(ledger: ClusterLedger, { metadata }: PersistentVolumeClaim): readonly Uid[] {
-  const uids: Uid[] = [];
-  for (const { object: pod } of ledger.all<Pod>("pods").values()) {
-    if (pod.metadata.namespace !== metadata.namespace || (pod.spec.nodeName ?? "") === "") continue;
-    if (pod.spec.volumes?.some(({ persistentVolumeClaim: claim }) => claim?.claimName === metadata.name))
-      uids.push(pod.metadata.uid ?? "");
-  }
-  return uids;
+  const uses = ({ spec }: Pod) =>
+    spec.nodeName && spec.volumes?.some((one) => one.persistentVolumeClaim?.claimName === metadata.name);
+  const pods = ledger.objects<Pod>("pods").filter((pod) => pod.metadata.namespace === metadata.namespace);
+  return pods.filter(uses).map(uidOf);
 }

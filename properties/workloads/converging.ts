@@ -13,7 +13,7 @@ import type { Monitor } from "../../src/engine/checkers/property.ts";
 import type { ClusterContext } from "../cluster/cluster-property.ts";
 import { rootOf } from "../cluster/desired.ts";
 import type { ClusterLedger, Stored } from "../cluster/ledger.ts";
-import { conditionOf, isActive, isDeleting, isReady, isTerminal, phaseOf } from "../cluster/objects.ts";
+import { conditionOf, isActive, isDeleting, isReady, isTerminal, phaseOf, uidOf } from "../cluster/objects.ts";
 import { type Exemptions, exemptionsOf } from "../exemptions/index.ts";
 
 type Workload = ReplicaSet | Deployment | StatefulSet | DaemonSet;
@@ -32,15 +32,10 @@ export function watchConvergence<O extends Workload>(
 ): Monitor<ClusterTypes> {
   const exemptions = exemptionsOf(context);
   const why = (stored: Stored<O>) => whyPending(exemptions, stored);
-  return exemptions.with(
-    [resource],
-    {
-      pending: () => firstPending(exemptions.ledger.all<O>(resource), why),
-      mustRecover: () => withStuckPods(exemptions),
-    },
-    (stored) =>
-      exemptions.ofWorkload(stored) ?? (why(stored as Stored<O>) === null ? null : exemptions.ofTemplate(stored)),
-  );
+  const pending = () => firstPending(exemptions.ledger.all<O>(resource), why);
+  const reasonOf = (stored: Stored) =>
+    exemptions.ofWorkload(stored) ?? (why(stored as Stored<O>) === null ? null : exemptions.ofTemplate(stored));
+  return exemptions.with([resource], { pending, mustRecover: () => withStuckPods(exemptions) }, reasonOf);
 }
 
 /**
@@ -74,6 +69,10 @@ export function podsOf(ledger: ClusterLedger, uid: string): readonly Stored<Pod>
   return ledger.podsOf(uid);
 }
 
+export function podsByName(ledger: ClusterLedger, owner: KubeObject): Map<string, Stored<Pod>> {
+  return new Map(ledger.podsOf(uidOf(owner)).map((pod) => [pod.object.metadata.name, pod]));
+}
+
 /** Describes how these pods differ from exactly `wanted` ready pods, or returns null if they do not. */
 export function whyNotAllReady(what: string, pods: readonly Stored<Pod>[], wanted: number): string | null {
   const live = pods.filter(({ object }) => !isTerminal(object) && !isDeleting(object));
@@ -93,7 +92,7 @@ export function isObserved(object: {
 }
 
 /** Returns why the first pending object that is not being deleted has not converged, or null if all have. */
-function firstPending<O extends KubeObject>(
+export function firstPending<O extends KubeObject>(
   objects: ReadonlyMap<string, Stored<O>>,
   whyPending: (stored: Stored<O>) => string | null,
 ): string | null {

@@ -47,14 +47,10 @@ export const deletedObjectsGo: ClusterProperty = {
 
 /** Whether the cluster's own controllers must remove all finalizers of an object. */
 function isOurs(context: ClusterContext, ledger: ClusterLedger, object: KubeObject): boolean {
-  const isUnused = () => protectors(allPods(ledger), object as PersistentVolumeClaim).length === 0;
+  const isUnused = () => protectors(ledger.objects<Pod>("pods"), object as PersistentVolumeClaim).length === 0;
   return (object.metadata.finalizers ?? []).every(
     (one) => OWN.includes(one) || (one === CLAIM_PROTECTION_FINALIZER && isUnused() && runsController(context, BINDER)),
   );
-}
-
-function allPods(ledger: ClusterLedger): Pod[] {
-  return ledger.objects<Pod>("pods");
 }
 
 /**
@@ -67,7 +63,7 @@ function isHeld(ledger: ClusterLedger, object: KubeObject, path: readonly KubeOb
   if (object.kind === "Pod" && awaitsSuccessor(ledger, object as Pod)) return true;
   const holds = (other: KubeObject) => !path.includes(other) && isHeld(ledger, other, [...path, object]);
   if (finalizers.includes(CLAIM_PROTECTION_FINALIZER)) {
-    const pods = allPods(ledger);
+    const pods = ledger.objects<Pod>("pods");
     if (protectors(pods, object as PersistentVolumeClaim).some((pod) => holds(pod) || isKept(ledger, pod))) return true;
   }
   if (object.kind === "Namespace") {

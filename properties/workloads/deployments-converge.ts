@@ -2,9 +2,9 @@ import type { Deployment, ReplicaSet } from "../../models/machinery/kinds/index.
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { templateOf } from "../cluster/desired.ts";
 import type { ClusterLedger, Stored } from "../cluster/ledger.ts";
-import { isDeleting, same } from "../cluster/objects.ts";
+import { isDeleting, isReady, same, uidOf } from "../cluster/objects.ts";
 import type { Exemptions } from "../exemptions/index.ts";
-import { isObserved, podsOf, watchConvergence, whyNotObserved, whyNotReady } from "./converging.ts";
+import { isObserved, watchConvergence, whyNotObserved, whyNotReady } from "./converging.ts";
 
 /**
  * Checks that each Deployment eventually has all of its replicas in the ReplicaSet of its template. Paused Deployments
@@ -56,10 +56,7 @@ function whyPending(exemptions: Exemptions, stored: Stored<Deployment>): string 
 }
 
 function example(ledger: ClusterLedger, sets: readonly Stored<ReplicaSet>[]): string {
-  for (const set of sets)
-    for (const pod of podsOf(ledger, set.object.metadata.uid ?? "")) {
-      const ready = pod.object.status?.conditions?.some(({ type, status }) => type === "Ready" && status === "True");
-      if (isDeleting(pod.object) || ready !== true) return `: ${whyNotReady(pod)}`;
-    }
-  return "";
+  const pods = sets.flatMap((set) => ledger.podsOf(uidOf(set.object)));
+  const pod = pods.find(({ object }) => isDeleting(object) || !isReady(object));
+  return pod === undefined ? "" : `: ${whyNotReady(pod)}`;
 }

@@ -6,6 +6,7 @@ import { callLedgerOf, keyOfRequest } from "../cluster/calls.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import type { ClusterLedger } from "../cluster/ledger.ts";
 import { isDeleting, joinKey } from "../cluster/objects.ts";
+import { awaits, FOREGROUND } from "./lifecycle/owners.ts";
 
 /**
  * The longest time assumed between the garbage collector's reading of an object's owners and its deletion of the
@@ -33,7 +34,7 @@ export const gcSparesLiveOwners: ClusterProperty = {
      */
     const waited = new Map<Uid, Micros>();
     calls.ledger.on("*", ({ before, atUs }) => {
-      if (before !== null && waits(before)) waited.set(before.metadata.uid ?? "", atUs);
+      if (before !== null && awaits(before, FOREGROUND)) waited.set(before.metadata.uid ?? "", atUs);
     });
     /** By UID: objects whose deletion was requested, and by which process. */
     const doomed = new Map<Uid, string>();
@@ -95,11 +96,5 @@ export const gcSparesLiveOwners: ClusterProperty = {
 export function isSolid(ledger: ClusterLedger, { metadata }: KubeObject, owner: OwnerReference): boolean {
   const { name: resource, namespaced } = resourceOfKind(owner.apiVersion, owner.kind);
   const found = ledger.get(resource, joinKey(namespaced ? metadata.namespace : "", owner.name))?.object;
-  if (found === undefined || found.metadata.uid !== owner.uid) return false;
-  return !waits(found);
-}
-
-/** Whether an object is being deleted in the foreground, and so waits for its dependents. */
-function waits(object: KubeObject): boolean {
-  return isDeleting(object) && (object.metadata.finalizers ?? []).includes("foregroundDeletion");
+  return found !== undefined && found.metadata.uid === owner.uid && !awaits(found, FOREGROUND);
 }

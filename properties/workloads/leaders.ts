@@ -1,10 +1,8 @@
-import type { RequestId } from "../../models/kernel/index.ts";
 import type { ElectionState } from "../../models/machinery/client/election.ts";
 import type { Lease } from "../../models/machinery/kinds/index.ts";
 import type { ClusterContext, ClusterProcess } from "../cluster/cluster-property.ts";
 import type { ClusterLedger } from "../cluster/ledger.ts";
 import { joinKey } from "../cluster/objects.ts";
-import { openCallOf } from "../controllers/manager-steps.ts";
 
 /**
  * The lease that a process competes for, the process's own identity, and the lease's holder, which is empty if nobody
@@ -30,15 +28,7 @@ export function leadOf(ledger: ClusterLedger, { config, state }: ClusterProcess)
   };
 }
 
-/**
- * Returns the name of the controller that has made a call, or null if the process is not a controller manager or no
- * controller made the call.
- */
-export function controllerCalling({ state }: ClusterProcess, id: RequestId): string | null {
-  return openCallOf(state, id)?.controller ?? null;
-}
-
 /** Whether the managers run a controller that is disabled by default. */
 export function runsController({ processes }: ClusterContext, name: string): boolean {
-  return processes.some(({ config }) => config.kind === "controllerManager" && config.controllers.includes(name));
+  return processes.some(({ config }) => config.kind === "controllerManager" && config.controllers?.includes(name));
 }

@@ -1,7 +1,7 @@
 import { DATABASES, type Database } from "../../models/controllers/database-operator/types.ts";
 import type { PersistentVolumeClaim, Pod } from "../../models/machinery/kinds/index.ts";
 import { callLedgerOf, keyOfRequest } from "../cluster/calls.ts";
-import type { ClusterContext, ClusterProperty } from "../cluster/cluster-property.ts";
+import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import type { ClusterLedger, Stored } from "../cluster/ledger.ts";
 import { controllerOf, isDeleting, isReady, joinKey, namespaceOf, quantityOf, uidOf } from "../cluster/objects.ts";
 import { type Programs, programsOf } from "../cluster/programs.ts";
@@ -9,6 +9,7 @@ import { type Exemptions, exemptionsOf } from "../exemptions/index.ts";
 import type { Reason } from "../exemptions/reasons.ts";
 import { isObserved, whyNotReady } from "./converging.ts";
 import { databaseNameOf } from "./databases.ts";
+import { runsController } from "./leaders.ts";
 
 const STORAGE = "example.com/storage";
 const STORAGE_CLASS = "disk";
@@ -42,30 +43,18 @@ export const operatorDatabasesConverge: ClusterProperty = {
     const reasonOf = (database: Stored) =>
       obstacleOf(exemptions, programs, database as Stored<Database>) ??
       obstacleByUser(ledger, (database as Stored<Database>).object, touched);
-    return exemptions.with(
-      [DATABASES],
-      {
-        pending() {
-          // Without the operator, nobody acts on databases.
-          if (!hasOperator(context)) return null;
-          for (const stored of ledger.all<Database>(DATABASES).values()) {
-            if (reasonOf(stored) !== null) continue;
-            const why = whyPending(ledger, stored);
-            if (why !== null) return why;
-          }
-          return claimLeft(ledger);
-        },
-      },
-      reasonOf,
-    );
+    const pending = () => {
+      // Without the operator, nobody acts on databases.
+      if (!runsController(context, "database-operator")) return null;
+      for (const stored of ledger.all<Database>(DATABASES).values()) {
+        const why = reasonOf(stored) === null ? whyPending(ledger, stored) : null;
+        if (why !== null) return why;
+      }
+      return claimLeft(ledger);
+    };
+    return exemptions.with([DATABASES], { pending }, reasonOf);
   },
 };
-
-function hasOperator({ processes }: ClusterContext): boolean {
-  return processes.some(
-    ({ config }) => config.kind === "controllerManager" && config.controllers?.includes("database-operator"),
-  );
-}
 
 /** Returns why a Database need not converge, or null. A Database that is being deleted is never exempt. */
 function obstacleOf(exemptions: Exemptions, programs: Programs, database: Stored<Database>): Reason | null {

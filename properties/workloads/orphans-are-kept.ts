@@ -4,8 +4,8 @@ import type { KubeObject, OwnerReference, Uid } from "../../models/machinery/kin
 import { callLedgerOf, keyOfRequest } from "../cluster/calls.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { same } from "../cluster/objects.ts";
+import { openCallOf } from "../controllers/manager-steps.ts";
 import { isSolid } from "./gc-spares-live-owners.ts";
-import { controllerCalling } from "./leaders.ts";
 import { awaits, GARBAGE_COLLECTOR, ORPHAN } from "./lifecycle/owners.ts";
 
 /**
@@ -47,14 +47,13 @@ export const orphansAreKept: ClusterProperty = {
       if (isOrphaning && !orphaning.has(uid)) orphaning.set(uid, { owner: after, atUs });
     });
     calls.listen({
-      called({ id: call, request }, process) {
-        const { id, config } = process;
+      called({ id: call, request }, { id, config, state }) {
         if (config.kind === "kubectl" && replacesFinalizers(request)) overwrites.add(call);
         if (request.verb !== "delete") return;
         const { preconditions, propagationPolicy } = request.options;
         if (propagationPolicy === "Background" || propagationPolicy === "Foreground")
           contested.add(calls.ledger.get(request.resource, keyOfRequest(request))?.object.metadata.uid ?? "");
-        if (preconditions?.uid === undefined || controllerCalling(process, call) !== GARBAGE_COLLECTOR) return;
+        if (preconditions?.uid === undefined || openCallOf(state, call)?.controller !== GARBAGE_COLLECTOR) return;
         const stored = calls.ledger.get(request.resource, keyOfRequest(request));
         if (stored === undefined || stored.object.metadata.uid !== preconditions.uid) return;
         const owners = stored.object.metadata.ownerReferences ?? [];

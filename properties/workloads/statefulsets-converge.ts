@@ -4,8 +4,8 @@ import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import type { ClusterLedger, Stored } from "../cluster/ledger.ts";
 import { isDeleting, isReady, isTerminal, joinKey } from "../cluster/objects.ts";
 import type { Exemptions } from "../exemptions/index.ts";
-import { isRolledOut } from "./apps/statefulsets.ts";
-import { isObserved, podsOf, watchConvergence, whyNotObserved, whyNotReady } from "./converging.ts";
+import { claimNames, isRolledOut, ordinalsOf } from "./apps/statefulsets.ts";
+import { isObserved, podsByName, watchConvergence, whyNotObserved, whyNotReady } from "./converging.ts";
 
 /**
  * Checks that each StatefulSet eventually has exactly its ordinals, all ready and with their claims and the right
@@ -29,10 +29,9 @@ function whyPending(exemptions: Exemptions, stored: Stored<StatefulSet>): string
   const { metadata, spec, status } = set;
   if (!isObserved(set) && !exemptions.isStatusLate(stored)) return whyNotObserved(stored);
   if (exemptions.ofWorkload(stored) !== null) return whyPendingWhileBlocked(exemptions, stored);
-  const start = spec.ordinals?.start ?? 0;
   const wanted = spec.replicas ?? 1;
-  const pods = new Map(podsOf(ledger, metadata.uid ?? "").map((pod) => [pod.object.metadata.name, pod]));
-  for (let ordinal = start; ordinal < start + wanted; ordinal++) {
+  const pods = podsByName(ledger, set);
+  for (const ordinal of ordinalsOf(set)) {
     const name = `${metadata.name}-${ordinal}`;
     const pod = pods.get(name);
     pods.delete(name);
@@ -57,9 +56,8 @@ function whyPendingWhileBlocked(exemptions: Exemptions, stored: Stored<StatefulS
   const what = `StatefulSet ${stored.key}`;
   const isRefused = exemptions.ofCreation(stored) !== null;
   const isOrdered = spec.podManagementPolicy !== "Parallel";
-  const pods = new Map(podsOf(exemptions.ledger, metadata.uid ?? "").map((pod) => [pod.object.metadata.name, pod]));
-  const start = spec.ordinals?.start ?? 0;
-  for (let ordinal = start; ordinal < start + (spec.replicas ?? 1); ordinal++) {
+  const pods = podsByName(exemptions.ledger, stored.object);
+  for (const ordinal of ordinalsOf(stored.object)) {
     const name = `${metadata.name}-${ordinal}`;
     const pod = pods.get(name);
     pods.delete(name);
@@ -75,10 +73,10 @@ function whyPendingWhileBlocked(exemptions: Exemptions, stored: Stored<StatefulS
 }
 
 function whyNotRight(ledger: ClusterLedger, set: StatefulSet, ordinal: number, pod: Stored<Pod>): string | null {
-  const { metadata, spec, status } = set;
+  const { metadata, status } = set;
   if (isDeleting(pod.object) || !isReady(pod.object)) return `is not complete: ${whyNotReady(pod)}`;
-  for (const template of spec.volumeClaimTemplates ?? []) {
-    const claim = joinKey(metadata.namespace, `${template.metadata.name}-${pod.object.metadata.name}`);
+  for (const name of claimNames(set, pod.object.metadata.name)) {
+    const claim = joinKey(metadata.namespace, name);
     if (ledger.get("persistentvolumeclaims", claim) === undefined) return `has no claim ${claim}`;
   }
   const revision = pod.object.metadata.labels?.[REVISION_HASH_LABEL];

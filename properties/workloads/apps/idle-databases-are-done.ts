@@ -1,16 +1,8 @@
 import type { Database } from "../../../models/controllers/database-operator/types.ts";
 import type { PersistentVolumeClaim as Claim, Pod } from "../../../models/machinery/kinds/index.ts";
 import type { ClusterProperty } from "../../cluster/cluster-property.ts";
-import {
-  claimSizeOf,
-  controllerOf,
-  isDeleting,
-  isReady,
-  isTerminal,
-  quantityOf,
-  uidOf,
-} from "../../cluster/objects.ts";
-import { databaseNameOf } from "../databases.ts";
+import { controllerOf, isDeleting, isReady, isTerminal, quantityOf, uidOf } from "../../cluster/objects.ts";
+import { databaseNameOf, type Instance } from "../databases.ts";
 import { count, wrongCount } from "./counts.ts";
 import { checkIdle, type Idle } from "./idle.ts";
 
@@ -25,12 +17,6 @@ export const idleDatabasesAreDone: ClusterProperty = {
   source: "models/controllers/README.md, An operator of databases; rabbitmq cluster-operator#782",
   monitor: (context) => checkIdle(context, "database-operator", ["pods", CLAIMS], workLeft),
 };
-
-interface Instance {
-  readonly name: string;
-  readonly pod: Pod | undefined;
-  readonly claim: Claim | undefined;
-}
 
 function workLeft({ owner: database, view, wakeAt }: Idle<Database>): string | null {
   if (wakeAt !== null) return null;
@@ -72,7 +58,7 @@ function outdated({ spec }: Database, instances: readonly Instance[]): string | 
     pod !== undefined && isReady(pod) && !isDeleting(pod) && claim?.status?.phase === "Bound";
   if (!instances.every(isSteady)) return null;
   for (const { name, pod, claim } of instances) {
-    const size = claimSizeOf(claim!);
+    const size = quantityOf(claim!.spec.resources?.requests?.["storage"]);
     if (size < quantityOf(spec.storage)) return `the claim of ${name} is too small`;
     if (quantityOf(pod!.metadata.annotations?.["example.com/storage"]) !== size)
       return `pod ${name} was started before its claim grew`;

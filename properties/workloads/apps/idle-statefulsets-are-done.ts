@@ -9,9 +9,11 @@ import { checkIdle, type Idle, lateAvailability, unclaimed } from "./idle.ts";
 import { historyLeft, REVISIONS } from "./revisions.ts";
 import {
   byOrdinal,
+  claimsIn,
   isOrdered,
   isRolledOut,
   isRunningAndReady,
+  isStaleClaim,
   maxUnavailableOf,
   ordinalOf,
   ordinalsOf,
@@ -94,11 +96,7 @@ function podsLeft({ owner: set, config, view }: Idle<StatefulSet>, pods: Readonl
   return hasRoom ? `pod ${set.metadata.name}-${due} is due for its update` : null;
 }
 
-/** Whether a new pod must wait until a claim that an earlier pod of its name owns is gone (PodClaimIsStale). */
-function awaitsClaim({ metadata, spec }: StatefulSet, pod: string, view: View): boolean {
-  if (spec.persistentVolumeClaimRetentionPolicy?.whenScaled !== "Delete") return false;
-  return (spec.volumeClaimTemplates ?? []).some((template) => {
-    const claim = view.named("persistentvolumeclaims", metadata.namespace, `${template.metadata.name}-${pod}`);
-    return claim?.metadata.ownerReferences?.some(({ kind, name }) => kind === "Pod" && name === pod);
-  });
+/** Whether a new pod must wait until a claim that an earlier pod of its name owns is gone. */
+function awaitsClaim(set: StatefulSet, pod: string, view: View): boolean {
+  return claimsIn(view, set, pod).some((claim) => isStaleClaim(set, pod, claim));
 }

@@ -9,7 +9,18 @@ import { controllerOf, isDeleting, isTerminal, phaseOf, same, selects, uidOf } f
 import type { View } from "../../cluster/view.ts";
 import type { Moment, Sync } from "../../controllers/sync.ts";
 import { hasRevision, unlessClaimingRevisions, updateRevisionIn } from "./revisions.ts";
-import { hasClaims, isOrdered, isRolledOut, ordinalOf, ordinalsOf, podsIn, whyUnavailable } from "./statefulsets.ts";
+import {
+  claimNames,
+  claimsIn,
+  hasClaims,
+  isOrdered,
+  isRolledOut,
+  isStaleClaim,
+  ordinalOf,
+  ordinalsOf,
+  podsIn,
+  whyUnavailable,
+} from "./statefulsets.ts";
 import { checkRequests, createdBy, deletedBy, updatedBy } from "./workload-syncs.ts";
 
 export const statefulSetChangesAreJustified: ClusterProperty = {
@@ -40,10 +51,6 @@ function checkRequest(sync: Sync<StatefulSet>, request: ApiRequest, moment: Mome
   if (why !== null) return why;
   const claim = createdBy<PersistentVolumeClaim>(request, CLAIMS) ?? updatedBy<PersistentVolumeClaim>(request, CLAIMS);
   return claim && ofClaim(sync, claim, request.verb === "create", moment.view);
-}
-
-function claimNames({ spec }: StatefulSet, pod: string): readonly string[] {
-  return (spec.volumeClaimTemplates ?? []).map(({ metadata }) => `${metadata.name}-${pod}`);
 }
 
 function ofCreation(sync: Sync<StatefulSet>, name: string, { view }: Moment): string | null {
@@ -133,15 +140,9 @@ function leftForLater(sync: Sync<StatefulSet>, view: View): string | null {
   return left === undefined ? null : `leaves pod ${nameOf(left)} to a later sync, but its policy is Parallel`;
 }
 
-function claimsIn(view: View, set: StatefulSet, pod: string): readonly KubeObject[] {
-  return claimNames(set, pod).flatMap((claim) => view.named(CLAIMS, set.metadata.namespace, claim) ?? []);
-}
-
 /** Whether a claim is being deleted, or will be deleted together with an earlier pod of this name. */
-function goes({ spec }: StatefulSet, pod: string, claim: KubeObject | undefined): boolean {
-  if (claim === undefined) return false;
-  const isOfOldPod = claim.metadata.ownerReferences?.some(({ kind, name }) => kind === "Pod" && name === pod) ?? false;
-  return isDeleting(claim) || (isOfOldPod && spec.persistentVolumeClaimRetentionPolicy?.whenScaled === "Delete");
+function goes(set: StatefulSet, pod: string, claim: KubeObject): boolean {
+  return isDeleting(claim) || isStaleClaim(set, pod, claim);
 }
 
 /**

@@ -1,7 +1,8 @@
 /** The rules for StatefulSets, written independently from the Kubernetes documentation. */
 import type { Micros } from "../../../models/kernel/index.ts";
-import type { Pod, StatefulSet } from "../../../models/machinery/kinds/index.ts";
+import type { KubeObject, Pod, StatefulSet } from "../../../models/machinery/kinds/index.ts";
 import { isDeleting, isReady, phaseOf, scaled } from "../../cluster/objects.ts";
+import type { View } from "../../cluster/view.ts";
 import type { Sync } from "../../controllers/sync.ts";
 import { type Counts, count, isAvailable } from "./counts.ts";
 import { sizeOf } from "./replicasets.ts";
@@ -79,6 +80,24 @@ export function statefulSetCounts(set: StatefulSet, pods: readonly Pod[], wall: 
 /** The number of pods that an update may leave unavailable, with the feature gate MaxUnavailableStatefulSet. */
 export function maxUnavailableOf(set: StatefulSet): number {
   return Math.max(1, scaled(set.spec.updateStrategy?.rollingUpdate?.maxUnavailable ?? 1, sizeOf(set), false));
+}
+
+/** The names of the claims of the pod with this name, in the order of the set's templates. */
+export function claimNames({ spec }: StatefulSet, pod: string): readonly string[] {
+  return (spec.volumeClaimTemplates ?? []).map(({ metadata }) => `${metadata.name}-${pod}`);
+}
+
+/** The claims of the pod with this name that a controller's cache has. */
+export function claimsIn(view: View, set: StatefulSet, pod: string): readonly KubeObject[] {
+  return claimNames(set, pod).flatMap(
+    (claim) => view.named("persistentvolumeclaims", set.metadata.namespace, claim) ?? [],
+  );
+}
+
+/** Whether a claim will be deleted together with an earlier pod of this name (PodClaimIsStale). */
+export function isStaleClaim({ spec }: StatefulSet, pod: string, { metadata }: KubeObject): boolean {
+  if (spec.persistentVolumeClaimRetentionPolicy?.whenScaled !== "Delete") return false;
+  return metadata.ownerReferences?.some(({ kind, name }) => kind === "Pod" && name === pod) === true;
 }
 
 /** Whether a pod has a volume for each claim template of its set, with its own claim. */

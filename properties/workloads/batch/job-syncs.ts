@@ -5,9 +5,9 @@ import type { Job, Pod, Uid } from "../../../models/machinery/kinds/index.ts";
 import type { Monitor } from "../../../src/engine/checkers/property.ts";
 import type { ClusterContext } from "../../cluster/cluster-property.ts";
 import { subMap } from "../../cluster/ledger.ts";
-import { controllerOf, isActive, isDeleting, selects, uidOf } from "../../cluster/objects.ts";
+import { controllerOf, isActive, isDeleting, uidOf } from "../../cluster/objects.ts";
 import { sharedByRun } from "../../cluster/shared.ts";
-import type { View } from "../../cluster/view.ts";
+import type { Owner, View } from "../../cluster/view.ts";
 import type { LeaderSession } from "../../controllers/leader-session.ts";
 import { leadersOf } from "../../controllers/leaders.ts";
 import { type Exchange, failsWith, isAccepted, type Sync, statusWritten } from "../../controllers/sync.ts";
@@ -38,14 +38,12 @@ interface Memory {
 type RequestCheck = (jobSync: JobSync, exchange: Exchange) => string | null;
 
 class JobSyncs {
-  readonly #context: ClusterContext;
   readonly #checks: ((jobSync: JobSync, exchange: Exchange) => void)[] = [];
   readonly #memories = new Map<LeaderSession, Map<Uid, Memory>>();
   /** The latest sync of each Job, by manager and key. */
   readonly #latest = new Map<string, JobSync>();
 
   constructor(context: ClusterContext) {
-    this.#context = context;
     leadersOf(context).listen("job", {
       requested: (sync, exchange) => this.#requested(sync, exchange),
       answered: (sync, exchange) => this.#answered(sync, exchange),
@@ -62,7 +60,7 @@ class JobSyncs {
       const violation = checkRequest(jobSync, exchange);
       if (violation !== null) context.violate(`Job ${key}: ${leader.id} ${violation}`);
     });
-    return leadersOf(this.#context).with();
+    return leadersOf(context).with();
   }
 
   /** The last sync of a Job in which a manager has made a request. */
@@ -76,10 +74,7 @@ class JobSyncs {
    */
   factsOf(leader: LeaderSession, view: View, job: Job): Pick<JobSync, "facts" | "streak"> {
     const { released, streak } = this.#memoryOf(leader, job);
-    const pods = view
-      .controlledBy<Pod>("pods", uidOf(job))
-      .filter(({ metadata }) => selects(job.spec.selector, metadata.labels));
-    const facts = new JobFacts(job, pods, released);
+    const facts = new JobFacts(job, view.membersOf<Pod>("pods", job as Owner), released);
     return { facts, streak: streak && streakAfter(streak, facts) };
   }
 

@@ -18,17 +18,10 @@ import {
 import type { View } from "../../cluster/view.ts";
 import { eachSession } from "../../controllers/leaders.ts";
 import type { Sync } from "../../controllers/sync.ts";
-import { databaseNameOf } from "../databases.ts";
+import { databaseNameOf, type Instance } from "../databases.ts";
 import { CLAIMS } from "./storage.ts";
 
 const FINALIZER = "example.com/claims";
-
-/** An instance of a database, as the informers show it. */
-interface Instance {
-  readonly name: string;
-  readonly pod: Pod | undefined;
-  readonly claim: Claim | undefined;
-}
 
 export const operatorStepsAreJustified: ClusterProperty = {
   id: "workloads/lifecycle/operator-steps-are-justified",
