@@ -7,12 +7,6 @@ import { isReadyEndpoint } from "./targets.ts";
 import { isManaged } from "./wanted-endpoints.ts";
 
 /**
- * How many stored versions of a pod, beginning with the latest, are searched for one that justifies listing the pod as
- * a ready endpoint.
- */
-const VERSIONS_MAX = 64;
-
-/**
  * Checks that an endpoint is written as ready only if some version of its pod was ready at that address. In that
  * version, the pod must also not be terminating or terminated.
  */
@@ -62,8 +56,7 @@ function whyNot(ledger: ClusterLedger, { addresses, targetRef }: Endpoint, revis
   if (targetRef?.kind !== "Pod") return null;
   const key = `${targetRef.namespace ?? ""}/${targetRef.name ?? ""}`;
   let hasBeen = false;
-  let at = revision;
-  for (let looked = 0; looked < VERSIONS_MAX; looked++) {
+  for (let at = revision; at !== 0;) {
     const change = ledger.changeUpTo("pods", key, at);
     // The ledger has discarded this version of the pod, which may have been ready.
     if (change === undefined) return null;
@@ -74,7 +67,6 @@ function whyNot(ledger: ClusterLedger, { addresses, targetRef }: Endpoint, revis
       const isIt = pod.status?.podIP === addresses[0] && isReady(pod) && !isDeleting(pod) && !isTerminal(pod);
       if (isIt) return null;
     }
-    if (change.previousRevision === 0) break;
     at = change.previousRevision;
   }
   return hasBeen ? "that pod was never ready with that address" : "there was no such pod";
