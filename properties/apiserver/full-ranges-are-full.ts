@@ -26,14 +26,14 @@ export const fullRangesAreFull: ClusterProperty = {
       answered({ server, request, sentAt }, response) {
         if (request.verb !== "create" || response.kind !== "status") return;
         if (!response.status.message.endsWith("range is full")) return;
-        const wasShort = [...versions.values()].some((all) =>
-          all.some(
-            ({ value }, i) => (all[i + 1]?.revision ?? Infinity) > sentAt && isShort(value, request.object as Service),
-          ),
+        const name = response.status.message.includes("serviceIP") ? "serviceips" : "servicenodeports";
+        const all = versions.get(RANGES + name) ?? [];
+        const wasShort = all.some(
+          ({ value }, i) => (all[i + 1]?.revision ?? Infinity) > sentAt && isShort(value, request.object as Service),
         );
         if (!wasShort)
           context.violate(
-            `${server} says that a range is too full for service ${keyOfRequest(request)}, but both have room`,
+            `${server} says that ${name} is too full for service ${keyOfRequest(request)}, but it has room`,
           );
       },
     });
