@@ -1,4 +1,6 @@
 import { expect, test } from "vitest";
+import { getRequest } from "../../models/machinery/client/requests.ts";
+import { objectResponse } from "../../models/machinery/status.ts";
 import { ClusterHarness, type Loose, podOf, withMeta } from "../cluster/testing.ts";
 import { versionsAreTrue } from "./versions-are-true.ts";
 
@@ -31,4 +33,14 @@ test("violated by a version that belongs to another state, or does not exist", (
   expect(harness().send("api-1", "kubelet-1", told(podOf("b"), 2)).violated).toMatch(
     /but nothing was written to it at that version/,
   );
+});
+
+test("the answer to a get is judged too", () => {
+  const answered = (resourceVersion: string) => {
+    const run = harness();
+    const id = run.call("kubectl", getRequest("pods", "default", "a"));
+    return run.answer(id, objectResponse(withMeta(podOf("a"), { resourceVersion }))).violated;
+  };
+  expect(answered("2")).toBeNull();
+  expect(answered("3")).toMatch("which is not what was stored at that version");
 });

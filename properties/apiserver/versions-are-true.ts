@@ -57,11 +57,17 @@ export const versionsAreTrue: ClusterProperty = {
         },
       );
     };
+    /** The ids of the unanswered requests that get a whole object. */
+    const gets = new Set<string>();
     return ledger.with({
-      concerns: { changes: [], messages: ["apiAnswer", "apiWatchEvents"], notes: [] },
+      concerns: { changes: [], messages: ["apiCall", "apiAnswer", "apiWatchEvents"], notes: [] },
       onSend({ id }, _to, message: ClusterMessage) {
-        if (message.kind === "apiAnswer") {
-          if (message.response.kind === "list") for (const object of message.response.items) check(id, object, false);
+        if (message.kind === "apiCall") {
+          if (message.request.verb === "get" && message.request.subresource === "") gets.add(message.id);
+        } else if (message.kind === "apiAnswer") {
+          const { response } = message;
+          if (response.kind === "list") for (const object of response.items) check(id, object, false);
+          else if (gets.delete(message.id) && response.kind === "object") check(id, response.object, false);
         } else if (message.kind === "apiWatchEvents")
           for (const { type, object } of message.events) if (type !== "BOOKMARK") check(id, object, type === "DELETED");
       },
