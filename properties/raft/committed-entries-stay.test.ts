@@ -24,6 +24,11 @@ test("violated when a committed entry is cut off", () => {
   );
 });
 
+test("violated when one step replaces a committed entry, and the log gets no shorter", () => {
+  expect(harness().step("m2", { log: logOf(1, 1, 3) }).violated).toBeNull();
+  expect(harness().step("m2", { log: logOf(1, 3, 3) }).violated).toMatch("m2 loses index 2 of term 1");
+});
+
 test("a deposed leader may overwrite the copy of a member that has not reached the term of the commit", () => {
   const cutIn = (currentTerm: number) =>
     harness()

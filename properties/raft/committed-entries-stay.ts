@@ -1,5 +1,5 @@
-import type { Index, Term } from "../../models/raft/types.ts";
-import { lastIndex, termAt } from "./log.ts";
+import type { Index, Log, Term } from "../../models/raft/types.ts";
+import { firstChange, lastIndex, termAt } from "./log.ts";
 import type { Member, RaftProperty } from "./raft-property.ts";
 
 /**
@@ -16,14 +16,14 @@ export const committedEntriesStay: RaftProperty = {
   source:
     'Raft 5.3: "A log entry is committed once the leader that created the entry has replicated it on a majority of the servers", which is to say that it stays there; etcd-io/raft 80615be',
   monitor(context) {
-    /**
-     * Returns a running member whose current term is at most `byTerm`, that has committed the entry at `index`, and
-     * whose log still knows that entry's term.
-     */
-    function whoCommitted(index: Index, byTerm: Term): Member | undefined {
+    /** Returns a running member whose current term is at most `byTerm`, and whose log has this entry as committed. */
+    function whoCommitted(index: Index, term: Term, byTerm: Term): Member | undefined {
       return context.processes.find(
         ({ status, state }) =>
-          status === "up" && state.currentTerm <= byTerm && state.commitIndex >= index && termAt(state.log, index) >= 0,
+          status === "up" &&
+          state.currentTerm <= byTerm &&
+          state.commitIndex >= index &&
+          termAt(state.log, index) === term,
       );
     }
 
@@ -31,20 +31,18 @@ export const committedEntriesStay: RaftProperty = {
       concerns: { changes: ["log"] },
       onStep(process, before, after) {
         if (after.log === before.log) return;
-        const kept = lastIndex(after.log);
-        if (kept >= lastIndex(before.log)) return;
-        const lost = kept + 1;
-        const witness = whoCommitted(lost, after.currentTerm);
+        const lost = firstLost(before.log, after.log);
+        if (lost === null) return;
+        const term = termAt(before.log, lost);
+        const witness = whoCommitted(lost, term, after.currentTerm);
         if (witness === undefined) return;
-        const term = termAt(witness.state.log, lost);
-        if (termAt(before.log, lost) !== term) return;
         context.violate(
           `${process.id} loses index ${lost} of term ${term}, which ${witness.id} knows to be committed`,
           {
             member: process.id,
             index: lost,
             term,
-            lastIndex: { before: lastIndex(before.log), after: kept },
+            lastIndex: { before: lastIndex(before.log), after: lastIndex(after.log) },
             committedBy: witness.id,
           },
           "entry-lost",
@@ -53,3 +51,11 @@ export const committedEntriesStay: RaftProperty = {
     };
   },
 };
+
+/** Returns the first index whose entry a step has cut off or has replaced by one of another term, or null. */
+function firstLost(before: Log, after: Log): Index | null {
+  const first = Math.max(before.prevIndex + 1, firstChange(before, after));
+  for (let index = first; index <= lastIndex(before); index++)
+    if (termAt(before, index) !== termAt(after, index)) return index;
+  return null;
+}
