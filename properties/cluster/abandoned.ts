@@ -31,7 +31,8 @@ export class Abandoned {
         if (request.verb === "delete" && request.options.gracePeriodSeconds === 0)
           this.#give(ledger.get("pods", keyOfRequest(request)));
         else if (request.verb === "deletecollection" && request.options.gracePeriodSeconds === 0) {
-          for (const stored of ledger.all("pods").values()) this.#give(stored);
+          for (const stored of ledger.all("pods").values())
+            if (["", stored.object.metadata.namespace].includes(request.namespace)) this.#give(stored);
         } else if (request.verb === "create" && request.subresource === "eviction") {
           if ((request.object as Eviction).deleteOptions?.gracePeriodSeconds === 0)
             this.#give(ledger.get("pods", keyOfRequest(request)));
