@@ -23,7 +23,6 @@ import {
   withBit,
   withoutBit,
 } from "../../machinery/net/index.ts";
-import { bytesFromBase64, bytesToBase64 } from "./bytes.ts";
 
 /** A range as the store has it (pkg/apis/core RangeAllocation). `data` is the bitmap as one large number in base64. */
 export interface RangeAllocation extends KubeObject {
@@ -183,7 +182,7 @@ export function toObject(range: Range, name: string): RangeAllocation {
     kind: "RangeAllocation",
     metadata: { name },
     range: range.spec.spec,
-    data: bytesToBase64(bytesOf(range.used)),
+    data: Uint8Array.from(bytesOf(range.used)).toBase64(),
   };
 }
 
@@ -194,7 +193,7 @@ export function toObject(range: Range, name: string): RangeAllocation {
 export function fromObject(object: RangeAllocation | null, configured: Range): Range | null {
   if (object === null || object.range === "") return configured;
   if (object.range !== configured.spec.spec) return null;
-  return { ...configured, used: bitsFrom(bytesFromBase64(object.data)) };
+  return { ...configured, used: bitsFrom(Uint8Array.fromBase64(object.data)) };
 }
 
 /** The bitmap as bytes: big-endian, without leading zeros (big.Int.Bytes). */
@@ -204,7 +203,7 @@ function bytesOf({ words }: Bits): readonly number[] {
   return bytes.reverse();
 }
 
-function bitsFrom(bytes: readonly number[]): Bits {
+function bitsFrom(bytes: Uint8Array): Bits {
   const words: number[] = [];
   let count = 0;
   for (const [at, byte] of bytes.toReversed().entries()) {
