@@ -1,8 +1,9 @@
 import { describe, expect, test } from "vitest";
+import { deepFreeze } from "../../kernel/contract.ts";
 import type { ApiRequest } from "../../machinery/api.ts";
 import { createRequest, deleteRequest, updateRequest } from "../../machinery/client/requests.ts";
 import type { KubeObject, Node, Pod } from "../../machinery/kinds/index.ts";
-import { frozen, OBJECTS, POD, spoiled } from "../kinds/testing/objects.ts";
+import { OBJECTS, POD, spoiled } from "../kinds/testing/objects.ts";
 import type { AdmissionContext } from "../strategy.ts";
 import { ADMISSION, authorize } from "./index.ts";
 import { runtimeClass } from "./runtime-class.ts";
@@ -35,12 +36,12 @@ function admitted(
   object: KubeObject | null,
   old: KubeObject | null = null,
 ) {
-  frozen(object);
-  frozen(old);
+  deepFreeze(object);
+  deepFreeze(old);
   let result = object;
   for (const plugin of ADMISSION) if (plugin.admit !== undefined) result = plugin.admit(context, request, result, old);
   for (const plugin of ADMISSION) {
-    const refusal = plugin.validate?.(context, request, frozen(result), old) ?? null;
+    const refusal = plugin.validate?.(context, request, deepFreeze(result), old) ?? null;
     if (refusal !== null) return refusal.message;
   }
   return result;

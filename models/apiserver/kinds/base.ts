@@ -3,17 +3,11 @@ import { DEDUCED, structType } from "../../machinery/apply/index.ts";
 import { deepEqual } from "../../machinery/equality.ts";
 import type { KubeObject, Time, UnstructuredObject } from "../../machinery/kinds/index.ts";
 import type { ResourceInfo } from "../../machinery/resources.ts";
-import { structNamed, structOfKind } from "../../machinery/types/index.ts";
+import { type Struct, structNamed, structOfKind } from "../../machinery/types/index.ts";
 import type { FieldError, SentAs, Strategy } from "../strategy.ts";
 import { decoded, typeErrorsOf, unknownFieldsOf } from "./decoding.ts";
 import type { Errors } from "./fields.ts";
-import {
-  type NameCheck,
-  validateCustomFinalizerName,
-  validateFinalizerName,
-  validateObjectMeta,
-  validateObjectMetaUpdate,
-} from "./meta.ts";
+import { type NameCheck, validateObjectMeta, validateObjectMetaUpdate } from "./meta.ts";
 import { dnsSubdomain, pathSegment } from "./names.ts";
 import { validateKeptPrefix } from "./sent-meta.ts";
 
@@ -95,7 +89,7 @@ export function kindStrategy<O extends KubeObject>(resource: ResourceInfo, rules
   const struct = structOfKind(resource.apiVersion, resource.kind)!;
   const generation = rules.generation as ((object: KubeObject, old: KubeObject) => boolean) | undefined;
   const name = rules.name ?? dnsSubdomain;
-  const finalizer = rules.hasPlainFinalizers === true ? validateCustomFinalizerName : validateFinalizerName;
+  const hasPlainFinalizers = rules.hasPlainFinalizers === true;
   return {
     resource,
     type: structType(struct),
@@ -114,7 +108,7 @@ export function kindStrategy<O extends KubeObject>(resource: ResourceInfo, rules
       const wrong = typeErrorsOf(struct, object);
       if (wrong.length > 0) return wrong;
       const errors: FieldError[] = [];
-      validateObjectMeta(object.metadata, resource.namespaced, name, errors, finalizer);
+      validateObjectMeta(object.metadata, resource.namespaced, name, errors, hasPlainFinalizers);
       rules.validate?.(object as O, errors);
       rules.validateCreate?.(object as O, errors);
       return errors;
@@ -124,41 +118,22 @@ export function kindStrategy<O extends KubeObject>(resource: ResourceInfo, rules
       const updated = rules.update === undefined ? kept : rules.update(kept as O, old as O);
       return counted(updated, old, generation);
     },
-    validateUpdate(object, old) {
-      const wrong = typeErrorsOf(struct, object);
-      if (wrong.length > 0) return wrong;
-      const errors: FieldError[] = [];
-      validateObjectMetaUpdate(object, old, errors, finalizer);
-      rules.validateUpdate?.(object as O, old as O, errors);
+    validateUpdate: updateValidation<O>(struct, hasPlainFinalizers, (object, old, errors) => {
+      rules.validateUpdate?.(object, old, errors);
       // Most updates change only the metadata. A spec that does not change was valid before.
-      if (!isSameButMeta(object, old)) rules.validate?.(object as O, errors);
-      return errors;
-    },
+      if (!sameFields(object, old, "metadata")) rules.validate?.(object, errors);
+    }),
     prepareForStatusUpdate(object, old) {
       const written = statusUpdate(object, old);
       return rules.updateStatus === undefined ? written : rules.updateStatus(written as O, old as O);
     },
-    validateStatusUpdate(object, old) {
-      const wrong = typeErrorsOf(struct, object);
-      if (wrong.length > 0) return wrong;
-      const errors: FieldError[] = [];
-      validateObjectMetaUpdate(object, old, errors, finalizer);
-      rules.validateStatus?.(object as O, old as O, errors);
-      return errors;
-    },
+    validateStatusUpdate: updateValidation(struct, hasPlainFinalizers, rules.validateStatus),
     subresource(part) {
       const own = rules.subresources?.[part];
       if (own === undefined) return undefined;
       return {
         prepare: (object, old) => counted(own.update(keptMeta(object, old) as O, old as O), old, generation),
-        validate(object, old) {
-          const wrong = typeErrorsOf(struct, object);
-          if (wrong.length > 0) return wrong;
-          const errors: FieldError[] = [];
-          validateObjectMetaUpdate(object, old, errors, finalizer);
-          own.validate(object as O, old as O, errors);
-          return errors;
-        },
+        validate: updateValidation(struct, hasPlainFinalizers, own.validate),
       };
     },
     createsOnUpdate: rules.createsOnUpdate === true,
@@ -173,13 +148,9 @@ export function kindStrategy<O extends KubeObject>(resource: ResourceInfo, rules
       return errors;
     },
     warnings: (object, old) => rules.warnings?.(object as O, old as O | null) ?? [],
-    gracePeriodSeconds(object, requested) {
-      return rules.gracePeriodSeconds === undefined ? null : rules.gracePeriodSeconds(object as O, requested);
-    },
+    gracePeriodSeconds: (object, requested) => rules.gracePeriodSeconds?.(object as O, requested) ?? null,
     defaultPropagation: rules.defaultPropagation ?? "Background",
-    unknownFields(object) {
-      return unknownFieldsOf(struct, object);
-    },
+    unknownFields: (object) => unknownFieldsOf(struct, object),
     fields(object) {
       if (rules.allFields !== undefined) return rules.allFields(object as O);
       const own = metadataFields(object, resource);
@@ -198,7 +169,7 @@ export function customStrategy(resource: ResourceInfo, object?: KubeObject): Str
   const struct = known ?? structNamed("meta.v1.PartialObjectMetadata");
   // Names of roles may have colons, such as `system:controller:job-controller` (rbac/validation ValidateRBACName).
   const nameCheck = resource.group === "rbac.authorization.k8s.io" ? pathSegment : dnsSubdomain;
-  const finalizerCheck = known === undefined ? validateCustomFinalizerName : validateFinalizerName;
+  const hasPlainFinalizers = known === undefined;
   const changed = (object: KubeObject, old: KubeObject) => !isSameButMetaAndStatus(object, old);
   return {
     resource,
@@ -210,17 +181,17 @@ export function customStrategy(resource: ResourceInfo, object?: KubeObject): Str
       const wrong = typeErrorsOf(struct, object);
       if (wrong.length > 0) return wrong;
       const errors: FieldError[] = [];
-      validateObjectMeta(object.metadata, object.metadata.namespace !== undefined, nameCheck, errors, finalizerCheck);
+      validateObjectMeta(
+        object.metadata,
+        object.metadata.namespace !== undefined,
+        nameCheck,
+        errors,
+        hasPlainFinalizers,
+      );
       return errors;
     },
     prepareForUpdate: (object, old) => counted(keptMeta(withStatusOf(object, old, resource), old), old, changed),
-    validateUpdate(object, old) {
-      const wrong = typeErrorsOf(struct, object);
-      if (wrong.length > 0) return wrong;
-      const errors: FieldError[] = [];
-      validateObjectMetaUpdate(object, old, errors, finalizerCheck);
-      return errors;
-    },
+    validateUpdate: updateValidation(struct, hasPlainFinalizers),
     prepareForStatusUpdate: customStatusUpdate,
     validateStatusUpdate: () => [],
     gracePeriodSeconds: () => null,
@@ -230,6 +201,22 @@ export function customStrategy(resource: ResourceInfo, object?: KubeObject): Str
         ? unknownFieldsOf(struct, object).filter((field) => field.startsWith("metadata."))
         : unknownFieldsOf(struct, object),
     fields: (object) => metadataFields(object, resource),
+  };
+}
+
+/** Builds the validation of an update: the types of the object's fields, then its metadata, and then `check`. */
+function updateValidation<O extends KubeObject>(
+  struct: Struct,
+  hasPlainFinalizers: boolean,
+  check?: (object: O, old: O, errors: Errors) => void,
+): Strategy["validateUpdate"] {
+  return (object, old) => {
+    const wrong = typeErrorsOf(struct, object);
+    if (wrong.length > 0) return wrong;
+    const errors: FieldError[] = [];
+    validateObjectMetaUpdate(object, old, errors, hasPlainFinalizers);
+    check?.(object as O, old as O, errors);
+    return errors;
   };
 }
 
@@ -314,8 +301,7 @@ function counted(
 ): KubeObject {
   const before = old.metadata.generation ?? 0;
   const generation = changed?.(object, old) ? before + 1 : before;
-  if (generation === 0) return withGeneration(object, null);
-  return withGeneration(object, generation);
+  return withGeneration(object, generation === 0 ? null : generation);
 }
 
 /** Whether the spec has changed, which increases the generation of most kinds. */
@@ -344,10 +330,16 @@ export function withMetaForStatus<O extends KubeObject>(object: O, old: O): O {
   return names.reduce((result, name) => withMetaOf(result, old, name), object);
 }
 
-function isSameButMeta(object: KubeObject, old: KubeObject): boolean {
-  const { metadata: _, ...one } = object;
-  const { metadata: __, ...two } = old;
-  return deepEqual(one, two);
+/** Compares two objects like {@link deepEqual}, but ignores the field `except`. */
+export function sameFields(one: object, two: object, except: string): boolean {
+  let more = 0;
+  for (const key in one) {
+    if (key === except) continue;
+    more++;
+    if (!Object.hasOwn(two, key) || !deepEqual(one[key as keyof object], two[key as keyof object])) return false;
+  }
+  for (const key in two) if (key !== except) more--;
+  return more === 0;
 }
 
 function isSameButMetaAndStatus(object: KubeObject, old: KubeObject): boolean {

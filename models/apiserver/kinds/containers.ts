@@ -9,7 +9,7 @@ import type {
   ResourceRequirements,
 } from "../../machinery/kinds/index.ts";
 import { compareQuantities } from "../../machinery/quantity.ts";
-import { isOvercommitted, validateOneOf, validateResourceList } from "./common.ts";
+import { isOvercommitted, validateChoice, validateOneOf, validateResourceList } from "./common.ts";
 import { validateEnvironment, validateEnvironmentSources } from "./environment.ts";
 import { duplicate, type Errors, forbidden, invalid, invalidAll, notFound, required, tooMany } from "./fields.ts";
 import { descendingPath, dnsLabel, noBacksteps, portName, portNumber } from "./names.ts";
@@ -22,15 +22,10 @@ import { validateContainerSecurity } from "./security.ts";
  * the container names that are already in use.
  */
 export interface Surroundings {
-  /**
-   * The names of the pod's volumes. Null if they are unknown, because the claim templates of a StatefulSet add more.
-   */
-  readonly volumes: ReadonlySet<string> | null;
+  /** The names of the pod's volumes, including those that the claim templates of a StatefulSet add. */
+  readonly volumes: ReadonlySet<string>;
   readonly names: Set<string>;
-  /** The grace period of the pod. */
-  readonly graceSeconds: number | undefined;
-  /** The whole pod spec, for rules that few containers need. */
-  readonly spec?: PodSpec;
+  readonly spec: PodSpec;
 }
 
 export function validateContainers(
@@ -45,7 +40,7 @@ export function validateContainers(
     validateName(container, at, around, errors);
     validateContainer(container, at, around, errors);
     if (isInit && container.restartPolicy !== "Always") validateNoProbes(container, at, errors);
-    else validateProbes(container, around.graceSeconds, at, errors);
+    else validateProbes(container, around.spec.terminationGracePeriodSeconds, at, errors);
     if (isInit && container.restartPolicy !== "Always") validateNoRestartOnResize(new Place(container, at, errors));
     if (isInit) validateHostPorts([container], field, errors);
   });
@@ -83,8 +78,8 @@ function validateName(container: Container, field: string, around: Surroundings,
  * resources (validateContainerCommon).
  */
 function validateContainer(container: Container, field: string, around: Surroundings, errors: Errors): void {
-  const image = container.image ?? "";
-  if (image === "") errors.push(required(`${field}.image`));
+  const place = new Place(container, field, errors);
+  if (!container.image) errors.push(required(`${field}.image`));
   validateOneOf(
     container.terminationMessagePolicy,
     ["File", "FallbackToLogsOnError"],
@@ -93,7 +88,6 @@ function validateContainer(container: Container, field: string, around: Surround
   );
   validateRestarts(container, field, errors);
   validatePorts(container.ports ?? [], `${field}.ports`, errors);
-  const place = new Place(container, field, errors);
   if (container.env !== undefined) validateEnvironment(place.at("env"));
   if (container.envFrom !== undefined) validateEnvironmentSources(place.at("envFrom"));
   if (container.volumeMounts !== undefined) validateMounts(place, around);
@@ -103,7 +97,7 @@ function validateContainer(container: Container, field: string, around: Surround
   if (container.resources !== undefined && "claims" in container.resources) validateClaims(place, around);
   if ("resizePolicy" in container) validateResizePolicy(place.at("resizePolicy"), around);
   if ("securityContext" in container)
-    validateContainerSecurity(place.at("securityContext"), top(around.spec ?? {}).at("hostUsers").value !== false);
+    validateContainerSecurity(place.at("securityContext"), top(around.spec).at("hostUsers").value !== false);
 }
 
 const NOT_EPHEMERAL = ["ports", "resources", "resizePolicy", "restartPolicy", "restartPolicyRules"];
@@ -140,7 +134,7 @@ function validateResizePolicy(policies: Place, { spec }: Surroundings): void {
     policy.addTo(seen, name.text);
     name.shownAt(policies.path).requireOneOf(["cpu", "memory"]);
     restart.requireOneOf(["NotRequired", "RestartContainer"]);
-    if (spec?.restartPolicy === "Never" && restart.text !== "NotRequired")
+    if (spec.restartPolicy === "Never" && restart.text !== "NotRequired")
       restart.invalid("must be 'NotRequired' when pod `restartPolicy` is 'Never'");
   }
 }
@@ -156,7 +150,7 @@ function validateNoRestartOnResize(container: Place): void {
  * (validateResourceClaimNames).
  */
 function validateClaims(container: Place, { spec }: Surroundings): void {
-  const names = top(spec ?? {})
+  const names = top(spec)
     .at("resourceClaims")
     .items.map((claim) => claim.at("name").text)
     .filter(Boolean)
@@ -228,8 +222,7 @@ function validatePorts(ports: readonly ContainerPort[], field: string, errors: E
     if (!port.containerPort) errors.push(required(`${at}.containerPort`));
     else invalidAll(errors, `${at}.containerPort`, port.containerPort, portNumber(port.containerPort));
     if (port.hostPort) invalidAll(errors, `${at}.hostPort`, port.hostPort, portNumber(port.hostPort));
-    if (!port.protocol) errors.push(required(`${at}.protocol`));
-    else validateOneOf(port.protocol, ["SCTP", "TCP", "UDP"], `${at}.protocol`, errors);
+    validateChoice(port.protocol, ["SCTP", "TCP", "UDP"], `${at}.protocol`, errors);
   });
 }
 
@@ -243,7 +236,7 @@ function validateMounts(container: Place, around: Surroundings): void {
     const name = mount.at("name");
     const path = mount.at("mountPath");
     name.require();
-    if (around.volumes?.has(name.text) === false) name.errors.push(notFound(name.path, name.text));
+    if (!around.volumes.has(name.text)) name.errors.push(notFound(name.path, name.text));
     path.require();
     if (paths.has(path.text)) path.invalid("must be unique");
     paths.add(path.text);
@@ -288,8 +281,8 @@ function validateDevices(container: Place, { volumes, spec }: Surroundings): voi
     const name = device.at("name");
     const path = device.at("devicePath");
     if (name.require() && names.has(name.text)) name.invalid("must be unique");
-    const volume = spec?.volumes?.find((one) => one.name === name.text);
-    if (volumes?.has(name.text) === false) name.errors.push(notFound(name.path, name.text));
+    const volume = spec.volumes?.find((one) => one.name === name.text);
+    if (!volumes.has(name.text)) name.errors.push(notFound(name.path, name.text));
     else if (volume !== undefined && volume.persistentVolumeClaim === undefined && volume.ephemeral === undefined)
       name.invalid("can only use volume source type of PersistentVolumeClaim or Ephemeral for block mode");
     path.require();

@@ -3,15 +3,10 @@ import type { DaemonSet, DaemonSetSpec } from "../../machinery/kinds/index.ts";
 import { withMeta } from "../../machinery/meta.ts";
 import { type KindRules, specChanged } from "./base.ts";
 import { isZero, validateNotMoreThan100Percent, validateNotNegative, validatePositiveIntOrPercent } from "./common.ts";
+import { rollingDefaults } from "./deployment.ts";
 import { type Errors, invalid, notSupported, required } from "./fields.ts";
 import { filled, mapped } from "./fill.ts";
-import {
-  validateCounts,
-  validateImmutable,
-  validateLastingTemplate,
-  validateSelectedTemplate,
-  validateSelector,
-} from "./pod-template.ts";
+import { validateCounts, validateImmutable, validateSelectedTemplate } from "./pod-template.ts";
 import { podTemplateDefaults } from "./stored-template.ts";
 import { workloadWarnings } from "./warnings/pods.ts";
 
@@ -47,26 +42,15 @@ function withTemplateGeneration(set: DaemonSet, old: DaemonSet | null): DaemonSe
  * SetDefaults_DaemonSet).
  */
 function daemonSetDefaults(spec: DaemonSetSpec): DaemonSetSpec {
-  const result = mapped(
-    filled(spec, { updateStrategy: {}, revisionHistoryLimit: 10 }),
-    "updateStrategy",
-    (strategy) => {
-      const typed = filled(strategy, { type: "RollingUpdate" });
-      if (typed.type !== "RollingUpdate") return typed;
-      return mapped(filled(typed, { rollingUpdate: {} }), "rollingUpdate", (rolling) =>
-        filled(rolling, { maxUnavailable: 1, maxSurge: 0 }),
-      );
-    },
-  );
-  return mapped(result, "template", podTemplateDefaults);
+  const result = filled(spec, { updateStrategy: {}, revisionHistoryLimit: 10 });
+  const rolling = mapped(result, "updateStrategy", (strategy) => rollingDefaults(strategy, 1, 0));
+  return mapped(rolling, "template", podTemplateDefaults);
 }
 
 /** Checks the selector, the template and the update strategy (apps/validation ValidateDaemonSetSpec). */
 function validateDaemonSet(set: DaemonSet, errors: Errors): void {
   const spec: Partial<DaemonSetSpec> = set.spec ?? {};
-  validateSelector(spec.selector, "daemonset", "spec.selector", errors);
-  validateSelectedTemplate(spec.template, spec.selector, "spec.template", errors);
-  validateLastingTemplate(spec.template, "spec.template", errors, "DaemonSet");
+  validateSelectedTemplate(spec, "DaemonSet", errors);
   validateNotNegative(spec.minReadySeconds, "spec.minReadySeconds", errors);
   validateNotNegative(spec.revisionHistoryLimit, "spec.revisionHistoryLimit", errors);
   const { type, rollingUpdate } = spec.updateStrategy ?? {};

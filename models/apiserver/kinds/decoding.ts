@@ -74,51 +74,38 @@ interface Found {
 
 /** The paths of the fields that the type of a value does not have, in the order in which they are written. */
 export function unknownFieldsOf(struct: Struct, value: unknown): readonly string[] {
-  const type = { kind: "struct", of: struct } as const;
-  if ((objectFlags(struct, value) & UNKNOWN) === 0) return NOTHING;
-  const found: Found = { unknown: [], mistyped: [] };
-  visit(type, value, "", "", found);
-  return found.unknown;
+  return (objectFlags(struct, value) & UNKNOWN) === 0 ? NOTHING : problemsOf(struct, value).unknown;
 }
 
 /** The errors for values of the wrong type. A server finds them while it decodes a request, and answers with BadRequest. */
 export function typeErrorsOf(struct: Struct, value: unknown): readonly FieldError[] {
-  const type = { kind: "struct", of: struct } as const;
-  if ((objectFlags(struct, value) & MISTYPED) === 0) return NOTHING;
+  return (objectFlags(struct, value) & MISTYPED) === 0 ? NOTHING : problemsOf(struct, value).mistyped;
+}
+
+function problemsOf(struct: Struct, value: unknown): Found {
   const found: Found = { unknown: [], mistyped: [] };
-  visit(type, value, "", "", found);
-  return found.mistyped;
+  visit({ kind: "struct", of: struct }, value, "", "", found);
+  return found;
+}
+
+/** Whether a value can be decoded as a type, regardless of its items and fields. */
+export function hasShapeOf(type: FieldType, value: unknown): boolean {
+  if (type.kind === "basic") return type.accepts(value);
+  return type.kind === "list" ? Array.isArray(value) : isObject(value);
 }
 
 function visit(type: FieldType, value: unknown, path: string, owner: string, found: Found): void {
   if (value === null || value === undefined) return;
-  switch (type.kind) {
-    case "basic":
-      if (!type.accepts(value)) found.mistyped.push(mistyped(value, type, path, owner));
-      return;
-    case "struct": {
-      if (typeof value !== "object" || Array.isArray(value)) {
-        found.mistyped.push(mistyped(value, type, path, owner));
-        return;
-      }
-      const { fields, name: structName } = type.of;
-      for (const [name, inner] of Object.entries(value)) {
-        const field = fields.get(name);
-        const at = path === "" ? name : `${path}.${name}`;
-        if (field === undefined) found.unknown.push(at);
-        else visit(field.type, inner, at, structName, found);
-      }
-      return;
+  if (!hasShapeOf(type, value)) found.mistyped.push(mistyped(value, type, path, owner));
+  else if (type.kind === "list" || type.kind === "map")
+    for (const [key, inner] of Object.entries(value)) visit(type.of, inner, `${path}[${key}]`, owner, found);
+  else if (type.kind === "struct")
+    for (const [name, inner] of Object.entries(value)) {
+      const field = type.of.fields.get(name);
+      const at = path === "" ? name : `${path}.${name}`;
+      if (field === undefined) found.unknown.push(at);
+      else visit(field.type, inner, at, type.of.name, found);
     }
-    case "list":
-      if (!Array.isArray(value)) found.mistyped.push(mistyped(value, type, path, owner));
-      else value.forEach((item, index) => void visit(type.of, item, `${path}[${index}]`, owner, found));
-      return;
-    case "map":
-      if (typeof value !== "object" || Array.isArray(value)) found.mistyped.push(mistyped(value, type, path, owner));
-      else for (const [key, inner] of Object.entries(value)) visit(type.of, inner, `${path}[${key}]`, owner, found);
-      return;
-  }
 }
 
 /**
@@ -182,31 +169,28 @@ function zeroOf(type: FieldType): unknown {
 function mistyped(value: unknown, type: FieldType, path: string, owner: string): FieldError {
   if (type.kind === "basic" && type.name === "bytes" && typeof value === "string")
     return typeInvalid(path, `illegal base64 data at input byte ${invalidBase64Offset(value)}`);
-  const jsonKind = Array.isArray(value)
-    ? "array"
-    : typeof value === "object"
-      ? "object"
-      : typeof value === "boolean"
-        ? "bool"
-        : typeof value === "number"
-          ? type.kind === "basic" && /^int/.test(type.name)
-            ? `number ${value}`
-            : "number"
-          : "string";
+  const kind = jsonKind(value, type);
   const place = `${owner}.${path.replace(/\[[^\]]*\]/g, "")}`;
-  return typeInvalid(path, `json: cannot unmarshal ${jsonKind} into Go struct field ${place} of type ${goType(type)}`);
+  return typeInvalid(path, `json: cannot unmarshal ${kind} into Go struct field ${place} of type ${goType(type)}`);
 }
+
+function jsonKind(value: unknown, type: FieldType): string {
+  if (Array.isArray(value)) return "array";
+  if (typeof value === "number" && type.kind === "basic" && type.name.startsWith("int")) return `number ${value}`;
+  return typeof value === "boolean" ? "bool" : typeof value;
+}
+
+const GO_NAMES: Readonly<Record<string, string>> = {
+  bytes: "[]uint8",
+  Time: "v1.Time",
+  MicroTime: "v1.MicroTime",
+  IntOrString: "intstr.IntOrString",
+};
 
 function goType(type: FieldType): string {
   switch (type.kind) {
     case "basic":
-      return type.name === "bytes"
-        ? "[]uint8"
-        : type.name === "Time" || type.name === "MicroTime"
-          ? `v1.${type.name}`
-          : type.name === "IntOrString"
-            ? "intstr.IntOrString"
-            : type.name;
+      return GO_NAMES[type.name] ?? type.name;
     case "struct":
       return `v1.${type.of.name}`;
     case "list":

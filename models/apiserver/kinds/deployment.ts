@@ -1,16 +1,10 @@
 import { deepEqual } from "../../machinery/equality.ts";
-import type { Deployment, DeploymentSpec, DeploymentStrategy } from "../../machinery/kinds/index.ts";
+import type { Deployment, DeploymentSpec, DeploymentStrategy, IntOrString } from "../../machinery/kinds/index.ts";
 import { type KindRules, specChanged, withMetaOf } from "./base.ts";
 import { isZero, validateNotMoreThan100Percent, validateNotNegative, validatePositiveIntOrPercent } from "./common.ts";
 import { type Errors, forbidden, invalid, notSupported, required } from "./fields.ts";
 import { filled, mapped } from "./fill.ts";
-import {
-  validateCounts,
-  validateImmutable,
-  validateLastingTemplate,
-  validateSelectedTemplate,
-  validateSelector,
-} from "./pod-template.ts";
+import { validateCounts, validateImmutable, validateSelectedTemplate } from "./pod-template.ts";
 import { podTemplateDefaults } from "./stored-template.ts";
 import { workloadWarnings } from "./warnings/pods.ts";
 
@@ -40,24 +34,29 @@ function deploymentDefaults(spec: DeploymentSpec): DeploymentSpec {
     revisionHistoryLimit: 10,
     progressDeadlineSeconds: 600,
   });
-  return mapped(mapped(result, "strategy", strategyDefaults), "template", podTemplateDefaults);
+  const rolling = mapped(result, "strategy", (strategy) => rollingDefaults(strategy, "25%", "25%"));
+  return mapped(rolling, "template", podTemplateDefaults);
 }
 
-function strategyDefaults(strategy: DeploymentStrategy): DeploymentStrategy {
-  const typed = filled(strategy, { type: "RollingUpdate" });
-  if (typed.type !== "RollingUpdate") return typed;
-  return mapped(filled(typed, { rollingUpdate: {} }), "rollingUpdate", (rolling) =>
-    filled(rolling, { maxUnavailable: "25%", maxSurge: "25%" }),
-  );
+type UpdateStrategy = Omit<DeploymentStrategy, "type"> & { readonly type?: string };
+
+/** Makes RollingUpdate the default type of an update strategy, and gives that type its default parameters. */
+export function rollingDefaults<S extends UpdateStrategy>(
+  strategy: S,
+  maxUnavailable: IntOrString,
+  maxSurge: IntOrString,
+): S {
+  const typed = filled<UpdateStrategy>(strategy, { type: "RollingUpdate" });
+  if (typed.type !== "RollingUpdate") return typed as S;
+  const complete = filled(typed, { rollingUpdate: {} });
+  return mapped(complete, "rollingUpdate", (rolling) => filled(rolling, { maxUnavailable, maxSurge })) as S;
 }
 
 /** Checks the selector, the template, the strategy and the numbers (apps/validation ValidateDeploymentSpec). */
 function validateDeployment(deployment: Deployment, errors: Errors): void {
   const spec: Partial<DeploymentSpec> = deployment.spec ?? {};
   validateNotNegative(spec.replicas, "spec.replicas", errors);
-  validateSelector(spec.selector, "deployment", "spec.selector", errors);
-  validateSelectedTemplate(spec.template, spec.selector, "spec.template", errors);
-  validateLastingTemplate(spec.template, "spec.template", errors);
+  validateSelectedTemplate(spec, "ReplicaSet", errors);
   validateStrategy(spec.strategy ?? {}, errors);
   validateNotNegative(spec.minReadySeconds, "spec.minReadySeconds", errors);
   validateNotNegative(spec.revisionHistoryLimit, "spec.revisionHistoryLimit", errors);

@@ -27,11 +27,11 @@ export function mapped<T extends object, K extends keyof T>(
 }
 
 /** Replaces each item by the result of a function. Returns the same list if nothing changes. */
-export function mappedList<T>(list: readonly T[], change: (item: T) => T): readonly T[] {
+export function mappedList<T>(list: readonly T[], change: (item: T, index: number) => T): readonly T[] {
   let copy: T[] | null = null;
   for (let index = 0; index < list.length; index++) {
     const item = list[index]!;
-    const changed = change(item);
+    const changed = change(item, index);
     if (changed === item) continue;
     copy ??= [...list];
     copy[index] = changed;
@@ -50,4 +50,10 @@ export function mappedAt<T>(value: T, path: string, change: (fields: Fields) => 
     return mapped(inner as Fields, name, (field) => below(field, rest));
   };
   return below(value, path.split(".")) as T;
+}
+
+/** Returns `old` with the fields in `names` taken from `now`. Such a field is removed if `now` does not have it. */
+export function taking<T extends object>(old: T, now: T, names: readonly string[]): T {
+  const kept = Object.entries(old).filter(([name]) => !names.includes(name));
+  return Object.fromEntries([...kept, ...Object.entries(now).filter(([name]) => names.includes(name))]) as T;
 }

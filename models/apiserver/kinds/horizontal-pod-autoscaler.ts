@@ -2,8 +2,8 @@
 import type { HorizontalPodAutoscaler, MetricSpec, ScalingRules } from "../../machinery/kinds/index.ts";
 import { compareQuantities } from "../../machinery/quantity.ts";
 import type { KindRules } from "./base.ts";
-import { containerResourceName, validateNotNegative, validateQuantity } from "./common.ts";
-import { type Errors, forbidden, invalid, notSupported, required } from "./fields.ts";
+import { containerResourceName, validateNotNegative, validateOneOf, validateQuantity } from "./common.ts";
+import { type Errors, forbidden, invalid, required } from "./fields.ts";
 import { filled, mapped } from "./fill.ts";
 import { dnsLabel, pathSegment } from "./names.ts";
 import { Place, top } from "./place.ts";
@@ -80,7 +80,7 @@ function validate({ spec }: HorizontalPodAutoscaler, errors: Errors): void {
       ),
     );
   for (const name of ["scaleUp", "scaleDown"] as const)
-    if (behavior?.[name] !== undefined) validateRules(behavior[name], `spec.behavior.${name}`, errors);
+    if (behavior?.[name] !== undefined) validateRules(new Place(behavior[name], `spec.behavior.${name}`, errors));
 }
 
 function validateTargetNames(reference: Place): void {
@@ -164,24 +164,18 @@ const PERIOD_MAX = 1800;
  * Validates the stabilization window and the policies for one scaling direction (validateScalingRules,
  * validateScalingPolicy).
  */
-function validateRules(rules: ScalingRules, field: string, errors: Errors): void {
-  const { stabilizationWindowSeconds: window = 0, selectPolicy = "Max", policies = [] } = rules;
-  const at = `${field}.stabilizationWindowSeconds`;
-  if (window < 0) errors.push(invalid(at, window, "must be greater than or equal to zero"));
-  if (window > WINDOW_MAX) errors.push(invalid(at, window, `must be less than or equal to ${WINDOW_MAX}`));
-  if (!["Disabled", "Max", "Min"].includes(selectPolicy))
-    errors.push(notSupported(`${field}.selectPolicy`, selectPolicy, ["Disabled", "Max", "Min"]));
-  const tolerance = new Place(rules, field, errors).at("tolerance");
-  if (tolerance.isSet) validateQuantity(tolerance.text, tolerance.path, errors);
-  if (policies.length === 0) errors.push(required(`${field}.policies`, "must specify at least one Policy"));
-  policies.forEach(({ type, value, periodSeconds }, index) => {
-    const place = `${field}.policies[${index}]`;
-    if (type !== "Pods" && type !== "Percent")
-      errors.push(notSupported(`${place}.type`, type ?? "", ["Percent", "Pods"]));
-    if (!(value > 0)) errors.push(invalid(`${place}.value`, value ?? 0, "must be greater than zero"));
-    if (!(periodSeconds > 0))
-      errors.push(invalid(`${place}.periodSeconds`, periodSeconds ?? 0, "must be greater than zero"));
-    else if (periodSeconds > PERIOD_MAX)
-      errors.push(invalid(`${place}.periodSeconds`, periodSeconds, `must be less than or equal to ${PERIOD_MAX}`));
-  });
+function validateRules(rules: Place): void {
+  const window = rules.at("stabilizationWindowSeconds");
+  window.atLeast(0, "must be greater than or equal to zero");
+  window.atMost(WINDOW_MAX);
+  rules.at("selectPolicy").oneOf(["Disabled", "Max", "Min"]);
+  const tolerance = rules.at("tolerance");
+  if (tolerance.isSet) validateQuantity(tolerance.text, tolerance.path, rules.errors);
+  rules.at("policies").require("must specify at least one Policy");
+  for (const policy of rules.at("policies").items) {
+    validateOneOf(policy.at("type").text, ["Percent", "Pods"], `${policy.path}.type`, rules.errors);
+    policy.at("value").positive();
+    policy.at("periodSeconds").positive();
+    policy.at("periodSeconds").atMost(PERIOD_MAX);
+  }
 }

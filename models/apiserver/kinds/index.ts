@@ -1,7 +1,7 @@
 import type { ResourceName } from "../../machinery/api.ts";
 import type { KubeObject } from "../../machinery/kinds/index.ts";
 import { CLUSTER_ROLE_BINDINGS, CLUSTER_ROLES, RBAC_GROUP, ROLE_BINDINGS, ROLES } from "../../machinery/rbac.ts";
-import { DEFINITIONS, type ResourceInfo, resourceNamed } from "../../machinery/resources.ts";
+import { DEFINITIONS, type ResourceInfo, resourceNamed, resourceOfKind } from "../../machinery/resources.ts";
 import { structOfKind } from "../../machinery/types/index.ts";
 import type { Strategy } from "../strategy.ts";
 import { customStrategy, type KindRules, kindStrategy } from "./base.ts";
@@ -79,7 +79,9 @@ const OTHERS: ReadonlyMap<ResourceName, Strategy> = new Map([
   other(CLUSTER_ROLE_BINDINGS, `${RBAC_GROUP}/v1`, "ClusterRoleBinding", CLUSTER_ROLE_BINDING),
   other("serviceaccounts", "v1", "ServiceAccount", SERVICE_ACCOUNT),
   other(SIGNING_REQUESTS, "certificates.k8s.io/v1", "CertificateSigningRequest", SIGNING_REQUEST),
-  ...STORED_KINDS.map((row) => other(...row)),
+  ...Object.entries(STORED_KINDS).flatMap(([apiVersion, kinds]) =>
+    Object.entries(kinds).map(([kind, rules]) => other(resourceOfKind(apiVersion, kind).name, apiVersion, kind, rules)),
+  ),
   other("ingresses.networking.k8s.io", "networking.k8s.io/v1", "Ingress", INGRESS),
 ]);
 

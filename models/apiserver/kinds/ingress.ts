@@ -4,56 +4,19 @@ import type { KubeObject } from "../../machinery/kinds/index.ts";
 import { legacyIpErrors } from "../../machinery/net/index.ts";
 import { INGRESS_CLASS_ANNOTATION } from "../../machinery/well-known.ts";
 import { type KindRules, specChanged } from "./base.ts";
-import { type Errors, invalid, invalidAll, notSupported, required } from "./fields.ts";
-import { dnsLabel, dnsSubdomain, ipAddress, pathSegment, portName, portNumber, wildcardSubdomain } from "./names.ts";
-import { Place, top } from "./place.ts";
-
-interface Backend {
-  readonly service?: { readonly name?: string; readonly port?: { readonly name?: string; readonly number?: number } };
-  readonly resource?: { readonly kind?: string; readonly name?: string };
-}
-
-interface Path {
-  readonly path?: string;
-  readonly pathType?: string;
-  readonly backend?: Backend;
-}
-
-interface Ingress extends KubeObject {
-  readonly spec?: {
-    readonly ingressClassName?: string;
-    readonly defaultBackend?: Backend;
-    readonly tls?: readonly { readonly hosts?: readonly string[] }[];
-    readonly rules?: readonly { readonly host?: string; readonly http?: { readonly paths?: readonly Path[] } }[];
-  };
-}
+import { validatePort } from "./common.ts";
+import { invalid } from "./fields.ts";
+import { dnsLabel, dnsSubdomain, ipAddress, pathSegment, portName, wildcardSubdomain } from "./names.ts";
+import { type Place, top } from "./place.ts";
 
 const PATH_TYPES = ["Exact", "ImplementationSpecific", "Prefix"];
 const NOT_IN_PATH = ["//", "/./", "/../", "%2f", "%2F"];
 const NOT_AT_END = ["/..", "/."];
 
-export const INGRESS: KindRules<Ingress> = {
+export const INGRESS: KindRules<KubeObject & { readonly spec?: { readonly ingressClassName?: string } }> = {
   generation: specChanged,
   create: (ingress) => ({ ...ingress, status: { loadBalancer: {} } }),
-  validate({ spec = {} }, errors) {
-    const { ingressClassName, defaultBackend, tls = [], rules = [] } = spec;
-    if (rules.length === 0 && defaultBackend === undefined)
-      errors.push(invalid("spec", spec.rules, "either `defaultBackend` or `rules` must be specified"));
-    if (defaultBackend !== undefined) validateBackend(defaultBackend, "spec.defaultBackend", errors);
-    rules.forEach(({ host = "", http }, i) => {
-      const at = `spec.rules[${i}]`;
-      if (host !== "") validateHost(host, `${at}.host`, errors);
-      if (http === undefined) return;
-      if ((http.paths ?? []).length === 0) errors.push(required(`${at}.http.paths`));
-      for (const [j, path] of (http.paths ?? []).entries()) validatePath(path, `${at}.http.paths[${j}]`, errors);
-    });
-    tls.forEach(({ hosts = [] }, i) => {
-      for (const [j, host] of hosts.entries()) validateName(host, `spec.tls[${i}].hosts[${j}]`, errors);
-    });
-    for (const one of new Place(tls, "spec.tls", errors).items) one.at("secretName").checkUnlessEmpty(dnsSubdomain);
-    if (ingressClassName !== undefined)
-      invalidAll(errors, "spec.ingressClassName", ingressClassName, dnsSubdomain(ingressClassName));
-  },
+  validate: (ingress, errors) => validateSpec(top(ingress, errors).at("spec")),
   validateCreate({ metadata, spec }, errors) {
     const annotated = metadata.annotations?.[INGRESS_CLASS_ANNOTATION];
     if (annotated !== undefined && annotated !== (spec?.ingressClassName ?? annotated))
@@ -80,7 +43,7 @@ export function validateBalancer(balancer: Place): void {
   balancer.at("ip").checkUnlessEmpty(ipAddress);
   const host = balancer.at("hostname");
   host.checkUnlessEmpty(dnsSubdomain);
-  if (legacyIpErrors(host.text, false).length === 0) host.invalid("must be a DNS name, not an IP address");
+  host.check(notAnAddress);
 }
 
 /** Checks a reference to an object of any kind (validateIngressTypedLocalObjectReference). */
@@ -90,48 +53,61 @@ export function validateReference(reference: Place): void {
   reference.at("name").requireValid(pathSegment);
 }
 
-function validateHost(host: string, at: string, errors: Errors): void {
-  if (legacyIpErrors(host, false).length === 0) errors.push(invalid(at, host, "must be a DNS name, not an IP address"));
-  validateName(host, at, errors);
+function notAnAddress(host: string): readonly string[] {
+  return legacyIpErrors(host, false).length === 0 ? ["must be a DNS name, not an IP address"] : [];
 }
 
-function validateName(host: string, at: string, errors: Errors): void {
-  invalidAll(errors, at, host, host.includes("*") ? wildcardSubdomain(host) : dnsSubdomain(host));
+function hostName(host: string): readonly string[] {
+  return host.includes("*") ? wildcardSubdomain(host) : dnsSubdomain(host);
+}
+
+function validateSpec(spec: Place): void {
+  const rules = spec.at("rules");
+  if (spec.at("defaultBackend").isSet) validateBackend(spec.at("defaultBackend"));
+  else if (rules.isEmpty) spec.invalid("either `defaultBackend` or `rules` must be specified", rules.value ?? null);
+  for (const rule of rules.items) {
+    rule.at("host").checkUnlessEmpty((host) => [...notAnAddress(host), ...hostName(host)]);
+    const paths = rule.at("http").at("paths");
+    if (rule.at("http").isSet && paths.require()) paths.items.forEach(validatePath);
+  }
+  const tls = spec.at("tls").items;
+  for (const host of tls.flatMap((one) => one.at("hosts").items)) host.check(hostName);
+  for (const one of tls) one.at("secretName").checkUnlessEmpty(dnsSubdomain);
+  spec.at("ingressClassName").checkIfSet(dnsSubdomain);
 }
 
 /** Validates an HTTP path of an Ingress: its path type, path and backend (validateHTTPIngressPath). */
-function validatePath({ path = "", pathType, backend = {} }: Path, at: string, errors: Errors): void {
-  if (pathType === undefined) {
-    errors.push(required(`${at}.pathType`, "pathType must be specified"));
+function validatePath(route: Place): void {
+  const type = route.at("pathType");
+  const path = route.at("path");
+  if (!type.isSet) {
+    type.missing("pathType must be specified");
     return;
   }
-  if (!PATH_TYPES.includes(pathType)) errors.push(notSupported(`${at}.pathType`, pathType, PATH_TYPES));
-  else if (pathType === "ImplementationSpecific") {
-    if (path !== "" && !path.startsWith("/")) errors.push(invalid(`${at}.path`, path, "must be an absolute path"));
-  } else {
-    if (!path.startsWith("/")) errors.push(invalid(`${at}.path`, path, "must be an absolute path"));
-    if (path !== "") {
-      for (const part of NOT_IN_PATH)
-        if (path.includes(part)) errors.push(invalid(`${at}.path`, path, `must not contain '${part}'`));
-      for (const end of NOT_AT_END)
-        if (path.endsWith(end)) errors.push(invalid(`${at}.path`, path, `cannot end with '${end}'`));
-    }
+  type.oneOf(PATH_TYPES);
+  const isStrict = type.text === "Exact" || type.text === "Prefix";
+  const mustBeAbsolute = isStrict || (type.text === "ImplementationSpecific" && !path.isEmpty);
+  if (mustBeAbsolute && !path.text.startsWith("/")) path.invalid("must be an absolute path");
+  if (isStrict) {
+    for (const part of NOT_IN_PATH) if (path.text.includes(part)) path.invalid(`must not contain '${part}'`);
+    for (const end of NOT_AT_END) if (path.text.endsWith(end)) path.invalid(`cannot end with '${end}'`);
   }
-  validateBackend(backend, `${at}.backend`, errors);
+  validateBackend(route.at("backend"));
 }
 
 /** Validates an Ingress backend, which is either a service with a port or a resource (validateIngressBackend). */
-function validateBackend({ service, resource }: Backend, at: string, errors: Errors): void {
-  if (service !== undefined && resource !== undefined)
-    errors.push(invalid(at, "", "cannot set both resource and service backends"));
-  else if (resource !== undefined) validateReference(new Place(resource, `${at}.resource`, errors));
-  else if (service !== undefined) {
-    const { name = "", port: { name: portOf = "", number = 0 } = {} } = service;
-    if (name === "") errors.push(required(`${at}.service.name`));
-    else invalidAll(errors, `${at}.service.name`, name, dnsLabel(name));
-    if (portOf !== "" && number !== 0) errors.push(invalid(at, "", "cannot set both port name & port number"));
-    else if (portOf !== "") invalidAll(errors, `${at}.service.port.name`, portOf, portName(portOf));
-    else if (number !== 0) invalidAll(errors, `${at}.service.port.number`, number, portNumber(number));
-    else errors.push(required(at, "port name or number is required"));
-  } else errors.push(invalid(at, "", "resource or service backend is required"));
+function validateBackend(backend: Place): void {
+  const service = backend.at("service");
+  const resource = backend.at("resource");
+  if (service.isSet && resource.isSet) backend.invalid("cannot set both resource and service backends", "");
+  else if (resource.isSet) validateReference(resource);
+  else if (service.isSet) {
+    service.at("name").requireValid(dnsLabel);
+    const name = service.at("port").at("name");
+    const { number, path } = service.at("port").at("number");
+    if (!name.isEmpty && number !== 0) backend.invalid("cannot set both port name & port number", "");
+    else if (!name.isEmpty) name.check(portName);
+    else if (number !== 0) validatePort(number, path, backend.errors);
+    else backend.missing("port name or number is required");
+  } else backend.invalid("resource or service backend is required", "");
 }

@@ -12,6 +12,7 @@ import type {
 } from "../../machinery/kinds/index.ts";
 import { validateNotNegative, validateOneOf } from "./common.ts";
 import { duplicate, type Errors, invalid, invalidAll, required, tooMany, withoutValue } from "./fields.ts";
+import { taking } from "./fill.ts";
 import { qualifiedName } from "./names.ts";
 import { validateImmutable } from "./pod-template.ts";
 
@@ -158,22 +159,14 @@ export function validateJobTemplateUpdate(template: PodTemplateSpec, old: Job, e
 
 /** Returns the old pod spec with the scheduling directives and the container resources of the new one. */
 function withDirectivesOf(old: PodSpec, spec: PodSpec): PodSpec {
-  const { affinity, nodeSelector: _, tolerations: __, schedulingGates: ___, ...rest } = old;
-  const { nodeSelector, tolerations, schedulingGates } = spec;
-  const { nodeAffinity: ____, ...ofPods } = affinity ?? {};
-  const nodeAffinity = spec.affinity?.nodeAffinity;
-  const placed = { ...ofPods, ...(nodeAffinity === undefined ? {} : { nodeAffinity }) };
-  const { initContainers } = old;
+  const { affinity: before = {}, ...rest } = taking(old, spec, ["nodeSelector", "tolerations", "schedulingGates"]);
+  const affinity = taking(before, spec.affinity ?? {}, ["nodeAffinity"]);
+  const { containers, initContainers } = old;
   return {
     ...rest,
-    ...(Object.keys(placed).length === 0 && spec.affinity === undefined ? {} : { affinity: placed }),
-    ...(nodeSelector === undefined ? {} : { nodeSelector }),
-    ...(tolerations === undefined ? {} : { tolerations }),
-    ...(schedulingGates === undefined ? {} : { schedulingGates }),
-    containers: withResourcesOf(old.containers, spec.containers),
-    ...(initContainers === undefined
-      ? {}
-      : { initContainers: withResourcesOf(initContainers, spec.initContainers ?? []) }),
+    ...(Object.keys(affinity).length === 0 && spec.affinity === undefined ? {} : { affinity }),
+    containers: withResourcesOf(containers, spec.containers),
+    ...(initContainers && { initContainers: withResourcesOf(initContainers, spec.initContainers ?? []) }),
   };
 }
 
@@ -181,7 +174,6 @@ function withResourcesOf(old: readonly Container[], containers: readonly Contain
   return old.map((container, index) => {
     const now = containers[index];
     if (now?.name !== container.name || containers.length !== old.length) return container;
-    const { resources: _, ...rest } = container;
-    return now.resources === undefined ? rest : { ...rest, resources: now.resources };
+    return taking(container, now, ["resources"]);
   });
 }

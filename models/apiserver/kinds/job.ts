@@ -7,14 +7,14 @@ import {
 } from "../../machinery/well-known.ts";
 import { type KindRules, specChanged } from "./base.ts";
 import { isValidSelector, selects, validateLabelSelector, validateNotNegative, validateOneOf } from "./common.ts";
-import { type Errors, invalid, notSupported, required } from "./fields.ts";
+import { type Errors, invalid, required } from "./fields.ts";
 import { filled, mapped, mappedList } from "./fill.ts";
 import { validateFailurePolicy, validateJobTemplateUpdate, validateSuccessPolicy } from "./job-policies.ts";
 import { validateJobStatus, validateSentJobStatus, validateWrittenTimes } from "./job-status.ts";
 import { dnsLabel, domainPrefixedPath } from "./names.ts";
 import { Place } from "./place.ts";
 import { validatePodTemplate } from "./pod-spec.ts";
-import { validateImmutable } from "./pod-template.ts";
+import { validateImmutable, validateSelectorMatches } from "./pod-template.ts";
 import { podTemplateDefaults } from "./stored-template.ts";
 import { workloadWarnings } from "./warnings/pods.ts";
 
@@ -119,9 +119,7 @@ function validateJob(job: Job, errors: Errors): void {
   validateJobSpec(spec, "spec", errors);
   if (spec.selector === undefined) errors.push(required("spec.selector"));
   validateLabelSelector(spec.selector, "spec.selector", errors);
-  const labels = spec.template?.metadata?.labels;
-  if (spec.selector === undefined || (isValidSelector(spec.selector) && !selects(spec.selector, labels)))
-    errors.push(invalid("spec.template.metadata.labels", labels ?? {}, "`selector` does not match template `labels`"));
+  validateSelectorMatches(spec, errors);
 }
 
 /** Pods of an Indexed Job have the hostname `<job>-<index>`, which must be valid. */
@@ -143,27 +141,20 @@ function validateGeneratedSelector(job: Job, errors: Errors): void {
     return;
   }
   const labels = job.spec.template?.metadata?.labels ?? {};
-  for (const [label, expected] of [
-    [LEGACY_JOB_UID_LABEL, uid],
-    [LEGACY_JOB_NAME_LABEL, name],
-    [UID_LABEL, uid],
-    [NAME_LABEL, name],
-  ] as const)
+  const generated = {
+    [LEGACY_JOB_UID_LABEL]: uid,
+    [LEGACY_JOB_NAME_LABEL]: name,
+    [UID_LABEL]: uid,
+    [NAME_LABEL]: name,
+  };
+  for (const [label, expected] of Object.entries(generated))
     if (labels[label] !== expected)
       errors.push(
         labels[label] === undefined
           ? required(`spec.template.metadata.labels[${label}]`, `must be '${expected}'`)
           : invalid(`spec.template.metadata.labels[${label}]`, labels, `must be '${expected}'`),
       );
-  if (
-    isValidSelector(job.spec.selector) &&
-    !selects(job.spec.selector, {
-      [UID_LABEL]: uid,
-      [NAME_LABEL]: name,
-      [LEGACY_JOB_UID_LABEL]: uid,
-      [LEGACY_JOB_NAME_LABEL]: name,
-    })
-  )
+  if (isValidSelector(job.spec.selector) && !selects(job.spec.selector, generated))
     errors.push(invalid("spec.selector", job.spec.selector, "`selector` not auto-generated"));
 }
 
@@ -203,25 +194,18 @@ export function validateJobSpec(spec: Partial<JobSpec>, field: string, errors: E
   validateFailurePolicy(spec, `${field}.podFailurePolicy`, errors);
   validatePodTemplate(spec.template, `${field}.template`, errors);
   const policy = spec.template?.spec?.restartPolicy ?? "Always";
-  if (policy === "Always")
-    errors.push(required(`${field}.template.spec.restartPolicy`, 'valid values: "OnFailure", "Never"'));
-  else if (policy !== "OnFailure" && policy !== "Never")
-    errors.push(notSupported(`${field}.template.spec.restartPolicy`, policy, ["OnFailure", "Never"]));
-  else if (spec.podFailurePolicy !== undefined && policy !== "Never")
-    errors.push(
-      invalid(
-        `${field}.template.spec.restartPolicy`,
-        policy,
-        'only "Never" is supported when podFailurePolicy is specified',
-      ),
-    );
+  const at = `${field}.template.spec.restartPolicy`;
+  if (policy === "Always") errors.push(required(at, 'valid values: "OnFailure", "Never"'));
+  else validateOneOf(policy, ["OnFailure", "Never"], at, errors);
+  if (policy === "OnFailure" && spec.podFailurePolicy !== undefined)
+    errors.push(invalid(at, policy, 'only "Never" is supported when podFailurePolicy is specified'));
 }
 
 /**
  * Validates a Job's `backoffLimitPerIndex`, `maxFailedIndexes` and `successPolicy`, which only Indexed Jobs may set.
  */
 function validateIndexLimits(spec: Partial<JobSpec>, field: string, errors: Errors): void {
-  const { backoffLimitPerIndex, maxFailedIndexes, successPolicy, completions } = spec;
+  const { backoffLimitPerIndex, maxFailedIndexes, completions } = spec;
   if (maxFailedIndexes !== undefined && backoffLimitPerIndex === undefined)
     errors.push(required(`${field}.backoffLimitPerIndex`, "when maxFailedIndexes is specified"));
   if (spec.completionMode === "Indexed") {
@@ -231,11 +215,9 @@ function validateIndexLimits(spec: Partial<JobSpec>, field: string, errors: Erro
     validateSuccessPolicy(spec, `${field}.successPolicy`, errors);
     return;
   }
-  const only = "requires indexed completion mode";
-  if (backoffLimitPerIndex !== undefined)
-    errors.push(invalid(`${field}.backoffLimitPerIndex`, backoffLimitPerIndex, only));
-  if (maxFailedIndexes !== undefined) errors.push(invalid(`${field}.maxFailedIndexes`, maxFailedIndexes, only));
-  if (successPolicy !== undefined) errors.push(invalid(`${field}.successPolicy`, successPolicy, only));
+  for (const name of ["backoffLimitPerIndex", "maxFailedIndexes", "successPolicy"] as const)
+    if (spec[name] !== undefined)
+      errors.push(invalid(`${field}.${name}`, spec[name], "requires indexed completion mode"));
 }
 
 /**
@@ -243,14 +225,13 @@ function validateIndexLimits(spec: Partial<JobSpec>, field: string, errors: Erro
  * into the Job's status.
  */
 function validateLargeJob(spec: Place): void {
-  const atMost = (name: string, most: number, when = "") =>
-    spec.at(name).between(Number.NEGATIVE_INFINITY, most, `must be less than or equal to ${most}${when}`);
-  atMost("maxFailedIndexes", 100_000);
+  spec.at("maxFailedIndexes").atMost(100_000);
   if (spec.at("completions").number <= 100_000) return;
   if (!spec.at("maxFailedIndexes").isSet)
     spec.at("maxFailedIndexes").missing("must be specified when completions is above 100000");
-  for (const name of ["parallelism", "maxFailedIndexes"])
-    atMost(name, 10_000, " when completions are above 100000 and used with backoff limit per index");
+  const detail =
+    "must be less than or equal to 10000 when completions are above 100000 and used with backoff limit per index";
+  for (const name of ["parallelism", "maxFailedIndexes"]) spec.at(name).atMost(10_000, detail);
 }
 
 /**

@@ -1,18 +1,9 @@
 import { describe, expect, test } from "vitest";
+import { deepFreeze } from "../../kernel/contract.ts";
 import type { KubeObject, Namespace, Node, Pod, StatefulSet, UnstructuredObject } from "../../machinery/kinds/index.ts";
 import { RESOURCES, resourceNamed, resourceOfKind } from "../../machinery/resources.ts";
 import { strategyFor } from "./index.ts";
-import {
-  created,
-  DEPLOYMENT,
-  frozen,
-  JOB,
-  OBJECTS,
-  POD,
-  STATEFUL_SET,
-  spoiled,
-  strategyOf,
-} from "./testing/objects.ts";
+import { created, DEPLOYMENT, JOB, OBJECTS, POD, STATEFUL_SET, spoiled, strategyOf } from "./testing/objects.ts";
 
 const named = (kind: string): KubeObject => OBJECTS.find((object) => object.kind === kind)!;
 const specOf = (object: KubeObject): Record<string, never> =>
@@ -29,7 +20,7 @@ describe("every kind", () => {
     "%s: is accepted, even if it is frozen",
     (_kind, object) => {
       const strategy = strategyOf(object);
-      const made = frozen(created(frozen(object)));
+      const made = deepFreeze(created(deepFreeze(object)));
       expect(strategy.validate(made)).toEqual([]);
       expect(strategy.unknownFields(made)).toEqual([]);
       expect(JSON.parse(JSON.stringify(made))).toEqual(made);
@@ -49,7 +40,7 @@ describe("every kind", () => {
     "%s: an update that changes nothing is accepted, and keeps the generation",
     (_kind, object) => {
       const strategy = strategyOf(object);
-      const old = frozen(created(object));
+      const old = deepFreeze(created(object));
       const same = strategy.prepareForUpdate(strategy.defaults(old), old);
       expect(same).toEqual(old);
       expect(strategy.validateUpdate(same, old)).toEqual([]);
@@ -61,11 +52,11 @@ describe("every kind", () => {
     (_kind, object) => {
       const strategy = strategyOf(object);
       if (!strategy.resource.hasStatus) return;
-      const old = frozen({ ...created(object), status: { before: true } } as KubeObject);
+      const old = deepFreeze({ ...created(object), status: { before: true } } as KubeObject);
       const annotated = spoiled(spoiled(old, "metadata.annotations", { a: "b" }), "metadata.generation", 77);
       const meant = { ...annotated, spec: { other: 1 }, status: { after: true } };
       expect(statusOf(strategy.prepareForUpdate(meant as KubeObject, old))).toEqual({ before: true });
-      const written = strategy.prepareForStatusUpdate(frozen(meant) as KubeObject, old);
+      const written = strategy.prepareForStatusUpdate(deepFreeze(meant) as KubeObject, old);
       expect(written).toEqual({
         ...old,
         metadata: { ...old.metadata, annotations: { a: "b" } },

@@ -26,7 +26,6 @@ const LABEL = new RegExp(`^${LABEL_FORMAT}$`);
 const SUBDOMAIN = new RegExp(`^${SUBDOMAIN_FORMAT}$`);
 const QUALIFIED_FORMAT = "([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9]";
 const QUALIFIED = new RegExp(`^${QUALIFIED_FORMAT}$`);
-const LABEL_VALUE = new RegExp(`^(${QUALIFIED_FORMAT})?$`);
 
 const LABEL_MESSAGE = regexMessage(
   "a lowercase RFC 1123 label must consist of lower case alphanumeric characters or '-', and must start and end with an alphanumeric character",
@@ -38,21 +37,9 @@ const SUBDOMAIN_MESSAGE = regexMessage(
   SUBDOMAIN_FORMAT,
   ["example.com"],
 );
-const WILDCARD_FORMAT = `\\*\\.${SUBDOMAIN_FORMAT}`;
-const WILDCARD = new RegExp(`^${WILDCARD_FORMAT}$`);
-const WILDCARD_MESSAGE = regexMessage(
-  "a wildcard DNS-1123 subdomain must start with '*.', followed by a valid DNS subdomain, which must consist of lower case alphanumeric characters, '-' or '.' and end with an alphanumeric character",
-  WILDCARD_FORMAT,
-  ["*.example.com"],
-);
 const QUALIFIED_WORDS =
   "must consist of alphanumeric characters, '-', '_' or '.', and must start and end with an alphanumeric character";
 const QUALIFIED_EXAMPLES = ["MyName", "my.name", "123-abc"];
-const LABEL_VALUE_MESSAGE = regexMessage(
-  "a valid label must be an empty string or consist of alphanumeric characters, '-', '_' or '.', and must start and end with an alphanumeric character",
-  `(${QUALIFIED_FORMAT})?`,
-  ["MyValue", "my_value", "12345"],
-);
 
 function check(
   value: string,
@@ -64,6 +51,22 @@ function check(
   if (value.length <= most && pattern.test(value)) return NONE;
   const messages = value.length > most ? [maxLength(most, unit)] : [];
   return pattern.test(value) ? messages : [...messages, message];
+}
+
+/**
+ * Creates a check that the whole string matches the regular expression `format` and is not longer than `most`, with
+ * error messages in the style of util/validation.
+ */
+export function matching(
+  format: string,
+  message: string,
+  examples: readonly string[],
+  most = Number.POSITIVE_INFINITY,
+  unit?: "bytes",
+): (value: string) => readonly string[] {
+  const pattern = new RegExp(`^${format}$`);
+  const whole = regexMessage(message, format, examples);
+  return (value) => check(value, pattern, whole, most, unit);
 }
 
 /**
@@ -83,23 +86,21 @@ export function dnsSubdomain(value: string): readonly string[] {
   return check(value, SUBDOMAIN, SUBDOMAIN_MESSAGE, 253);
 }
 
-const LETTER_LABEL_FORMAT = "[a-z]([-a-z0-9]*[a-z0-9])?";
-const LETTER_LABEL = new RegExp(`^${LETTER_LABEL_FORMAT}$`);
-const LETTER_LABEL_MESSAGE = regexMessage(
+/** Returns the validation messages for a DNS label that must begin with a letter (IsDNS1035Label). */
+export const dns1035Label = matching(
+  "[a-z]([-a-z0-9]*[a-z0-9])?",
   "a DNS-1035 label must consist of lower case alphanumeric characters or '-', start with an alphabetic character, and end with an alphanumeric character",
-  LETTER_LABEL_FORMAT,
   ["my-name", "abc-123"],
+  63,
 );
 
-/** Returns the validation messages for a DNS label that must begin with a letter (IsDNS1035Label). */
-export function dns1035Label(value: string): readonly string[] {
-  return check(value, LETTER_LABEL, LETTER_LABEL_MESSAGE, 63);
-}
-
 /** Returns the validation messages for a DNS subdomain whose first label must be `*` (IsWildcardDNS1123Subdomain). */
-export function wildcardSubdomain(value: string): readonly string[] {
-  return check(value, WILDCARD, WILDCARD_MESSAGE, 253);
-}
+export const wildcardSubdomain = matching(
+  `\\*\\.${SUBDOMAIN_FORMAT}`,
+  "a wildcard DNS-1123 subdomain must start with '*.', followed by a valid DNS subdomain, which must consist of lower case alphanumeric characters, '-' or '.' and end with an alphanumeric character",
+  ["*.example.com"],
+  253,
+);
 
 /**
  * Returns the validation messages for a qualified name: a name with an optional prefix of a DNS subdomain and `/`
@@ -128,9 +129,13 @@ export function qualifiedName(value: string): readonly string[] {
 }
 
 /** Returns the validation messages for a label value, which may be empty (IsValidLabelValue). */
-export function labelValue(value: string): readonly string[] {
-  return check(value, LABEL_VALUE, LABEL_VALUE_MESSAGE, 63, "bytes");
-}
+export const labelValue = matching(
+  `(${QUALIFIED_FORMAT})?`,
+  "a valid label must be an empty string or consist of alphanumeric characters, '-', '_' or '.', and must start and end with an alphanumeric character",
+  ["MyValue", "my_value", "12345"],
+  63,
+  "bytes",
+);
 
 /**
  * Returns the validation messages for a name that must be usable as one segment of a URL path
@@ -160,22 +165,18 @@ export function portNumber(value: number): readonly string[] {
   return value >= 1 && value <= 65535 ? NONE : ["must be between 1 and 65535, inclusive"];
 }
 
+const configKeyCharacters = matching(
+  "[-._a-zA-Z0-9]+",
+  "a valid config key must consist of alphanumeric characters, '-', '_' or '.'",
+  ["key.name", "KEY_NAME", "key-name"],
+  253,
+);
+
 /** Returns the validation messages for a key of a ConfigMap or a Secret (IsConfigMapKey). */
 export function configKey(value: string): readonly string[] {
-  const messages: string[] = [];
-  if (value.length > 253) messages.push(maxLength(253, "characters"));
-  if (!/^[-._a-zA-Z0-9]+$/.test(value))
-    messages.push(
-      regexMessage("a valid config key must consist of alphanumeric characters, '-', '_' or '.'", "[-._a-zA-Z0-9]+", [
-        "key.name",
-        "KEY_NAME",
-        "key-name",
-      ]),
-    );
-  if (value === ".") messages.push("must not be '.'");
-  if (value === "..") messages.push("must not be '..'");
-  else if (value.startsWith("..")) messages.push("must not start with '..'");
-  return messages;
+  if (value === "." || value === "..") return [`must not be '${value}'`];
+  const messages = configKeyCharacters(value);
+  return value.startsWith("..") ? [...messages, "must not start with '..'"] : messages;
 }
 
 /**
@@ -190,16 +191,11 @@ export function environmentName(value: string): readonly string[] {
 }
 
 /** Returns the validation messages for a percentage: digits followed by `%` (IsValidPercent). */
-export function percent(value: string): readonly string[] {
-  return /^[0-9]+%$/.test(value)
-    ? NONE
-    : [
-        regexMessage("a valid percent string must be a numeric string followed by an ending '%'", "[0-9]+%", [
-          "1%",
-          "93%",
-        ]),
-      ];
-}
+export const percent = matching(
+  "[0-9]+%",
+  "a valid percent string must be a numeric string followed by an ending '%'",
+  ["1%", "93%"],
+);
 
 /**
  * Returns the validation messages for an IPv4 or IPv6 address, by the lenient rules of legacy fields
@@ -207,19 +203,6 @@ export function percent(value: string): readonly string[] {
  */
 export function ipAddress(value: string): readonly string[] {
   return legacyIpErrors(value);
-}
-
-/**
- * Creates a check that the whole string matches the regular expression `format`, with an error message in the style of
- * util/validation.
- */
-export function matching(
-  format: string,
-  message: string,
-  examples: readonly string[],
-): (value: string) => readonly string[] {
-  const pattern = new RegExp(`^${format}$`);
-  return (value) => (pattern.test(value) ? NONE : [regexMessage(message, format, examples)]);
 }
 
 /**

@@ -1,4 +1,6 @@
 /** NetworkPolicies, IngressClasses, IPAddresses and ServiceCIDRs (kubernetes pkg/apis/networking). */
+
+import type { IntOrString } from "../../machinery/kinds/index.ts";
 import {
   cidrContains,
   cidrErrors,
@@ -8,7 +10,7 @@ import {
   parseCidrSloppy,
 } from "../../machinery/net/index.ts";
 import { type KindRules, specChanged, withMetaForStatus } from "./base.ts";
-import { validatePortAt, validateSelectorAt } from "./common.ts";
+import { validatePort, validateSelectorAt } from "./common.ts";
 import { IMMUTABLE } from "./fields.ts";
 import { type Fields, filled, mappedAt } from "./fill.ts";
 import { validateReference } from "./ingress.ts";
@@ -58,14 +60,14 @@ function validatePolicyPort(rule: Place): void {
   const port = rule.at("port");
   const end = rule.at("endPort");
   rule.at("protocol").oneOf(["TCP", "UDP", "SCTP"]);
-  if (port.isSet) validatePortAt(port);
+  if (port.isSet) validatePort(port.value as IntOrString, port.path, port.errors);
   if (!end.isSet) return;
   if (typeof port.value !== "number") {
     end.invalid(`may not be specified when \`port\` is ${port.isSet ? "non-numeric" : "not specified"}`);
     return;
   }
   if (end.number < port.number) end.invalid("must be greater than or equal to `port`", port.number);
-  validatePortAt(end);
+  validatePort(end.number, end.path, end.errors);
 }
 
 /**

@@ -2,8 +2,8 @@ import { deepEqual } from "../../machinery/equality.ts";
 import type { Node, NodeSpec, Taint } from "../../machinery/kinds/index.ts";
 import { legacyCidrErrors } from "../../machinery/net/index.ts";
 import type { KindRules } from "./base.ts";
-import { validateAmount, validateOneOf } from "./common.ts";
-import { duplicate, type Errors, forbidden, invalid, invalidAll, required } from "./fields.ts";
+import { validateAmount, validateChoice } from "./common.ts";
+import { duplicate, type Errors, forbidden, invalid, invalidAll } from "./fields.ts";
 import { mapped } from "./fill.ts";
 import { labelValue, qualifiedName } from "./names.ts";
 import { top } from "./place.ts";
@@ -84,8 +84,7 @@ function validateTaints(taints: readonly Taint[], field: string, errors: Errors)
     invalidAll(errors, `${at}.key`, taint.key ?? "", qualifiedName(taint.key ?? ""));
     const value = labelValue(taint.value ?? "");
     if (value.length > 0) errors.push(invalid(`${at}.value`, taint.value, value.join(";")));
-    if (!taint.effect) errors.push(required(`${at}.effect`));
-    else validateOneOf(taint.effect, EFFECTS, `${at}.effect`, errors);
+    validateChoice(taint.effect, EFFECTS, `${at}.effect`, errors);
     const identity = `${taint.key}:${taint.effect}`;
     if (seen.has(identity)) {
       const repeated = duplicate(at, taint);

@@ -4,7 +4,7 @@ import { compareQuantities, quantityError } from "../../machinery/quantity.ts";
 import { BETA_STORAGE_CLASS_ANNOTATION } from "../../machinery/well-known.ts";
 import type { KindRules } from "./base.ts";
 import { isNativeResource, validateLabelSelector, validateOneOf, validateQuantity } from "./common.ts";
-import { type Errors, forbidden, IMMUTABLE, invalid, invalidAll, notSupported, required } from "./fields.ts";
+import { type Errors, forbidden, IMMUTABLE, invalid, invalidAll, required } from "./fields.ts";
 import { type Fields, mapped } from "./fill.ts";
 import { dnsLabel, dnsSubdomain, qualifiedName } from "./names.ts";
 import { Place, top } from "./place.ts";
@@ -98,8 +98,7 @@ const ACCESS_MODES = ["ReadOnlyMany", "ReadWriteMany", "ReadWriteOnce", "ReadWri
 /** Checks the access modes of a claim or a volume (core/validation). */
 export function validateAccessModes(modes: readonly string[] | undefined, field: string, errors: Errors): void {
   if ((modes ?? []).length === 0) errors.push(required(field, "at least 1 access mode is required"));
-  for (const mode of modes ?? [])
-    if (!ACCESS_MODES.includes(mode)) errors.push(notSupported(field, mode, ACCESS_MODES));
+  for (const mode of modes ?? []) validateOneOf(mode, ACCESS_MODES, field, errors);
   if (
     modes?.includes("ReadWriteOncePod") &&
     modes.some((mode) => mode !== "ReadWriteOncePod" && ACCESS_MODES.includes(mode))

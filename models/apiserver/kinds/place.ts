@@ -13,9 +13,8 @@ import {
   tooLong,
   tooMany,
 } from "./fields.ts";
+import type { Fields } from "./fill.ts";
 import type { NameCheck } from "./meta.ts";
-
-type Fields = Readonly<Record<string, unknown>>;
 
 /**
  * A validation cursor: a value in a decoded object, with its field path and the errors found so far. As in Go, a
@@ -149,6 +148,10 @@ export class Place {
 
   atLeast(least: number, detail = `must be greater than or equal to ${least}`): void {
     this.between(least, Number.POSITIVE_INFINITY, detail);
+  }
+
+  atMost(most: number, detail = `must be less than or equal to ${most}`): void {
+    this.between(Number.NEGATIVE_INFINITY, most, detail);
   }
 
   /** Reports an error if the number is missing or not greater than zero. */

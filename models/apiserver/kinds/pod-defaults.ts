@@ -4,7 +4,6 @@ import type {
   ContainerPort,
   Json,
   LifecycleHandler,
-  PersistentVolumeClaimSpec,
   PodSpec,
   PodTemplateSpec,
   Probe,
@@ -12,7 +11,7 @@ import type {
   ResourceRequirements,
   Volume,
 } from "../../machinery/kinds/index.ts";
-import { filled, mapped, mappedList } from "./fill.ts";
+import { type Fields, filled, mapped, mappedAt, mappedList } from "./fill.ts";
 import { isOfWholePod, ofAllContainers } from "./pod-totals.ts";
 
 /** An image reference: name, tag and digest (distribution/reference, ReferenceRegexp). */
@@ -61,17 +60,13 @@ function portDefaults(port: ContainerPort): ContainerPort {
   return port.protocol === undefined ? { ...port, protocol: "TCP" } : port;
 }
 
-interface FieldSource {
-  readonly fieldRef?: { readonly apiVersion?: string };
-}
-
 /** Defaults the `apiVersion` of a `fieldRef` to v1 (SetDefaults_ObjectFieldSelector). */
-function fieldSourceDefaults(source: FieldSource): FieldSource {
-  return mapped(source, "fieldRef", (reference) => filled(reference, { apiVersion: "v1" }));
+function fieldSourceDefaults(source: Fields): Fields {
+  return mapped(source, "fieldRef", (reference) => filled(reference as Fields, { apiVersion: "v1" }));
 }
 
 function environmentDefaults(variable: Json): Json {
-  return mapped(variable as { readonly valueFrom?: FieldSource }, "valueFrom", fieldSourceDefaults) as Json;
+  return mapped(variable as { readonly valueFrom?: Fields }, "valueFrom", fieldSourceDefaults) as Json;
 }
 
 /**
@@ -93,62 +88,38 @@ function containerDefaults(container: Container): Container {
   return mapped(result, "lifecycle", lifecycleDefaults);
 }
 
-interface DownwardSource {
-  readonly items?: readonly FieldSource[];
+function modeDefaults(source: Fields): Fields {
+  return filled(source, { defaultMode: 0o644 });
 }
 
-function downwardDefaults(source: DownwardSource): DownwardSource {
-  return mapped(source, "items", (items) => mappedList(items, fieldSourceDefaults));
+function projectionDefaults(projection: Fields): Fields {
+  const complete = mappedAt(projection, "serviceAccountToken", (token) => filled(token, { expirationSeconds: 3600 }));
+  return mappedAt(complete, "downwardAPI.items.*", fieldSourceDefaults);
 }
 
-interface Projection {
-  readonly serviceAccountToken?: { readonly expirationSeconds?: number };
-  readonly downwardAPI?: DownwardSource;
-}
-
-function projectionDefaults(projection: Projection): Projection {
-  const complete = mapped(projection, "serviceAccountToken", (token) => filled(token, { expirationSeconds: 3600 }));
-  return mapped(complete, "downwardAPI", downwardDefaults);
-}
+/** The volume sources that have defaults, each with the function that applies them. */
+const SOURCE_DEFAULTS = Object.entries<(source: Fields) => Fields>({
+  secret: modeDefaults,
+  configMap: modeDefaults,
+  downwardAPI: (source) => mappedAt(modeDefaults(source), "items.*", fieldSourceDefaults),
+  projected: (source) => mappedAt(modeDefaults(source), "sources.*", projectionDefaults),
+  hostPath: (source) => filled(source, { type: "" }),
+  ephemeral: (source) => mappedAt(source, "volumeClaimTemplate.spec", claimSpecDefaults),
+});
 
 /**
  * Applies the defaults of a volume. A volume without a source becomes an `emptyDir` (SetDefaults_Volume, and the
  * defaults of each source).
  */
 function volumeDefaults(volume: Volume): Volume {
-  const sources = Object.keys(volume).filter((key) => key !== "name");
-  if (sources.length === 0) return { ...volume, emptyDir: {} };
-  let result: { readonly [key: string]: Json | undefined } = volume as { readonly [key: string]: Json | undefined };
-  for (const key of ["secret", "configMap", "downwardAPI", "projected"])
-    result = mapped(
-      result,
-      key,
-      (source) => filled(source as { defaultMode?: number }, { defaultMode: 0o644 }) as Json,
-    );
-  result = mapped(result, "downwardAPI", (source) => downwardDefaults(source as DownwardSource) as Json);
-  result = mapped(result, "hostPath", (source) => filled(source as { type?: string }, { type: "" }) as Json);
-  result = mapped(
-    result,
-    "projected",
-    (source) =>
-      mapped(source as { readonly sources?: readonly Projection[] }, "sources", (projections) =>
-        mappedList(projections, projectionDefaults),
-      ) as Json,
-  );
-  return mapped(
-    result,
-    "ephemeral",
-    (source) =>
-      mapped(
-        source as { readonly volumeClaimTemplate?: { readonly spec?: PersistentVolumeClaimSpec } },
-        "volumeClaimTemplate",
-        (template) => mapped(template, "spec", claimSpecDefaults),
-      ) as Json,
-  ) as Volume;
+  if (Object.keys(volume).every((key) => key === "name")) return { ...volume, emptyDir: {} };
+  let result = volume as unknown as Readonly<Record<string, Fields>>;
+  for (const [name, defaults] of SOURCE_DEFAULTS) result = mapped(result, name, defaults);
+  return result as unknown as Volume;
 }
 
 /** Defaults the `volumeMode` of a claim to Filesystem (SetDefaults_PersistentVolumeClaimSpec). */
-export function claimSpecDefaults(spec: PersistentVolumeClaimSpec): PersistentVolumeClaimSpec {
+export function claimSpecDefaults<Spec extends { readonly volumeMode?: unknown }>(spec: Spec): Spec {
   return spec.volumeMode === undefined ? { ...spec, volumeMode: "Filesystem" } : spec;
 }
 

@@ -1,7 +1,7 @@
 import type { Container, PodSpec, PodTemplateSpec } from "../../machinery/kinds/index.ts";
-import { validateOneOf } from "./common.ts";
+import { validateChoice, validateOneOf } from "./common.ts";
 import { type Surroundings, validateContainers, validateEphemeralContainers, validateResources } from "./containers.ts";
-import { type Errors, forbidden, invalid, invalidAll, required } from "./fields.ts";
+import { type Errors, forbidden, invalidAll, required } from "./fields.ts";
 import { validateAnnotations, validateLabels } from "./meta.ts";
 import { dnsLabel, dnsSubdomain, qualifiedName } from "./names.ts";
 import { Place, top } from "./place.ts";
@@ -12,39 +12,29 @@ import { validatePodSecurity } from "./security.ts";
 import { validateVolumes } from "./volumes.ts";
 
 const RESTART_POLICIES = ["Always", "OnFailure", "Never"];
+const REFERENCES = ["serviceAccountName", "nodeName", "priorityClassName"] as const;
 const DNS_POLICIES = ["ClusterFirstWithHostNet", "ClusterFirst", "Default", "None"];
 
-/** Options for validating a pod spec that depend on the kind of object that contains it. */
-export interface PodSpecPlace {
-  /**
-   * The names of volumes that containers may mount although the pod spec does not list them: those from a StatefulSet's
-   * `volumeClaimTemplates`.
-   */
-  readonly volumes?: readonly string[];
-}
-
-/** Checks a pod spec with its containers, volumes and scheduling rules (core/validation ValidatePodSpec). */
-export function validatePodSpec(spec: PodSpec, field: string, errors: Errors, place: PodSpecPlace = {}): void {
+/**
+ * Checks a pod spec with its containers, volumes and scheduling rules (core/validation ValidatePodSpec).
+ *
+ * @param claims the names of a StatefulSet's claim templates, which containers may mount like the pod's own volumes
+ */
+export function validatePodSpec(spec: PodSpec, field: string, errors: Errors, claims?: readonly string[]): void {
   const own = validateVolumes(spec.volumes ?? [], `${field}.volumes`, errors);
-  const around: Surroundings = {
-    volumes: place.volumes === undefined ? own : new Set([...own, ...place.volumes]),
-    names: new Set<string>(),
-    graceSeconds: spec.terminationGracePeriodSeconds,
-    spec,
-  };
+  const volumes = claims === undefined ? own : new Set([...own, ...claims]);
+  const around: Surroundings = { volumes, names: new Set(), spec };
   const containers = spec.containers ?? [];
   if (containers.length === 0) errors.push(required(`${field}.containers`));
   validateContainers(containers, `${field}.containers`, around, false, errors);
   validateContainers(spec.initContainers ?? [], `${field}.initContainers`, around, true, errors);
   const whole = new Place(spec, field, errors);
   if ("ephemeralContainers" in spec) validateEphemeralContainers(whole.at("ephemeralContainers"), around);
-  if (!spec.restartPolicy) errors.push(required(`${field}.restartPolicy`));
-  else validateOneOf(spec.restartPolicy, RESTART_POLICIES, `${field}.restartPolicy`, errors);
-  if (!spec.dnsPolicy) errors.push(required(`${field}.dnsPolicy`));
-  else validateOneOf(spec.dnsPolicy, DNS_POLICIES, `${field}.dnsPolicy`, errors);
+  validateChoice(spec.restartPolicy, RESTART_POLICIES, `${field}.restartPolicy`, errors);
+  validateChoice(spec.dnsPolicy, DNS_POLICIES, `${field}.dnsPolicy`, errors);
   validateScheduling(spec, field, errors);
   validateNames(spec, field, errors);
-  validateTimes(spec, field, errors);
+  if (spec.activeDeadlineSeconds !== undefined) whole.at("activeDeadlineSeconds").between(1, 2 ** 31 - 1);
   if (spec.overhead !== undefined) validateResources({ limits: spec.overhead }, `${field}.overhead`, errors);
   validatePodOptions(whole);
   if (hasSecuritySettings(spec)) validatePodSecurity(whole);
@@ -53,7 +43,7 @@ export function validatePodSpec(spec: PodSpec, field: string, errors: Errors, pl
     const at = `${field}.readinessGates[${index}].conditionType`;
     invalidAll(errors, at, conditionType ?? "", qualifiedName(conditionType ?? ""));
   });
-  validateHostNetwork(spec, field, errors);
+  if (spec.hostNetwork === true) validateHostNetwork(whole);
 }
 
 function containersOf({ containers = [], initContainers = [] }: PodSpec): readonly Container[] {
@@ -69,39 +59,18 @@ function hasSecuritySettings(spec: PodSpec): boolean {
 }
 
 function validateNames(spec: PodSpec, field: string, errors: Errors): void {
-  const check = (name: "serviceAccountName" | "nodeName" | "priorityClassName" | "schedulerName") => {
-    const value = spec[name];
-    if (value) invalidAll(errors, `${field}.${name}`, value, dnsSubdomain(value));
-  };
-  check("serviceAccountName");
-  check("nodeName");
-  check("priorityClassName");
+  for (const name of REFERENCES)
+    if (spec[name]) invalidAll(errors, `${field}.${name}`, spec[name], dnsSubdomain(spec[name]));
   if (spec.hostname) invalidAll(errors, `${field}.hostname`, spec.hostname, dnsLabel(spec.hostname));
   if (spec.subdomain) invalidAll(errors, `${field}.subdomain`, spec.subdomain, dnsLabel(spec.subdomain));
   validateOneOf(spec.preemptionPolicy, ["Never", "PreemptLowerPriority"], `${field}.preemptionPolicy`, errors);
 }
 
-function validateTimes(spec: PodSpec, field: string, errors: Errors): void {
-  const deadline = spec.activeDeadlineSeconds;
-  if (deadline !== undefined && (deadline < 1 || deadline > 2147483647))
-    errors.push(invalid(`${field}.activeDeadlineSeconds`, deadline, "must be between 1 and 2147483647, inclusive"));
-}
-
 /** Checks that `hostPort` equals `containerPort` in a pod that uses the host network (validateHostNetwork). */
-function validateHostNetwork(spec: PodSpec, field: string, errors: Errors): void {
-  if (spec.hostNetwork !== true) return;
-  (spec.containers ?? []).forEach((container, index) => {
-    (container.ports ?? []).forEach((port, place) => {
-      if (port.hostPort !== undefined && port.hostPort !== port.containerPort)
-        errors.push(
-          invalid(
-            `${field}.containers[${index}].ports[${place}].hostPort`,
-            port.hostPort,
-            "must match `containerPort` when `hostNetwork` is true",
-          ),
-        );
-    });
-  });
+function validateHostNetwork(spec: Place): void {
+  for (const port of spec.at("containers").items.flatMap((container) => container.at("ports").items))
+    if (port.at("hostPort").isSet && port.at("hostPort").value !== port.at("containerPort").value)
+      port.at("hostPort").invalid("must match `containerPort` when `hostNetwork` is true");
 }
 
 /** Checks the metadata and the spec of a pod template (core/validation ValidatePodTemplateSpec). */
@@ -109,7 +78,7 @@ export function validatePodTemplate(
   template: PodTemplateSpec | undefined,
   field: string,
   errors: Errors,
-  place: PodSpecPlace = {},
+  claims?: readonly string[],
 ): void {
   const meta = template?.metadata;
   validateLabels(meta?.labels, `${field}.labels`, errors);
@@ -123,7 +92,7 @@ export function validatePodTemplate(
     validatePodAnnotations(...places);
     validateProfilesAgree(...places);
   }
-  validatePodSpec(spec, `${field}.spec`, errors, place);
+  validatePodSpec(spec, `${field}.spec`, errors, claims);
   if ((spec as { ephemeralContainers?: readonly unknown[] }).ephemeralContainers?.length)
     errors.push(forbidden(`${field}.spec.ephemeralContainers`, "ephemeral containers not allowed in pod template"));
 }

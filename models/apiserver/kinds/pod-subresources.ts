@@ -5,6 +5,7 @@ import type { Container, Pod, PodSpec, ResourceRequirements } from "../../machin
 import { qosClass } from "../../machinery/pods.ts";
 import { type KindRules, withMetaForStatus } from "./base.ts";
 import { type Errors, forbidden, invalid } from "./fields.ts";
+import { taking } from "./fill.ts";
 import { isOfWindows } from "./security.ts";
 
 const LISTS = ["containers", "initContainers"] as const;
@@ -40,12 +41,6 @@ export function podSubresources(
 
 function withSpec(pod: Pod, old: Pod, spec: PodSpec): Pod {
   return { ...old, metadata: withMetaForStatus(pod, old).metadata, spec };
-}
-
-/** Returns `old` with the fields in `names` taken from `now`. Such a field is removed if `now` does not have it. */
-function taking<T extends object>(old: T, now: T, names: readonly string[]): T {
-  const kept = Object.entries(old).filter(([name]) => !names.includes(name));
-  return Object.fromEntries([...kept, ...Object.entries(now).filter(([name]) => names.includes(name))]) as T;
 }
 
 function ephemeralOf({ spec }: Pod): readonly Container[] {

@@ -4,24 +4,20 @@
  */
 
 import { deepEqual } from "../../machinery/equality.ts";
-import type { LabelSelector, PodSpec, PodTemplateSpec } from "../../machinery/kinds/index.ts";
-import { isEmptySelector, isValidSelector, selects, validateLabelSelector } from "./common.ts";
-import { type Errors, forbidden, IMMUTABLE, invalid, notSupported, required } from "./fields.ts";
+import type { LabelSelector, PodTemplateSpec, ReplicaSet } from "../../machinery/kinds/index.ts";
+import { isEmptySelector, isValidSelector, selects, validateLabelSelector, validateOneOf } from "./common.ts";
+import { type Errors, forbidden, IMMUTABLE, invalid, required } from "./fields.ts";
 import { Place, top } from "./place.ts";
-import { type PodSpecPlace, validatePodTemplate } from "./pod-spec.ts";
+import { validatePodTemplate } from "./pod-spec.ts";
 
-const NOT_MATCHING = "`selector` does not match template `labels`";
+type WorkloadSpec = Partial<Pick<ReplicaSet["spec"], "selector" | "template">>;
 
 /**
  * Validates the label selector of a workload, which is required and must not be empty. `kind` is the word for the
  * workload in error messages, such as `deployment`.
  */
-export function validateSelector(
-  selector: LabelSelector | undefined,
-  kind: string,
-  field: string,
-  errors: Errors,
-): void {
+export function validateSelector(selector: LabelSelector | undefined, kind: string, errors: Errors): void {
+  const field = "spec.selector";
   if (selector === undefined) {
     if (kind !== "daemonset") errors.push(required(field));
     return;
@@ -33,35 +29,36 @@ export function validateSelector(
   if (isEmptySelector(selector)) errors.push(invalid(field, selector, `empty selector is invalid for ${kind}`));
 }
 
-/** Checks a pod template. The selector must match its labels; a missing one matches nothing. */
-export function validateSelectedTemplate(
-  template: PodTemplateSpec | undefined,
-  selector: LabelSelector | undefined,
-  field: string,
-  errors: Errors,
-  place: PodSpecPlace = {},
-): void {
+/** Checks that a workload's selector matches the labels of its template. A missing selector matches nothing. */
+export function validateSelectorMatches({ selector, template }: WorkloadSpec, errors: Errors): void {
   const labels = template?.metadata?.labels;
   if (selector === undefined || (isValidSelector(selector) && !selects(selector, labels)))
-    errors.push(invalid(`${field}.metadata.labels`, labels ?? {}, NOT_MATCHING));
-  validatePodTemplate(template, field, errors, place);
+    errors.push(invalid("spec.template.metadata.labels", labels ?? {}, "`selector` does not match template `labels`"));
 }
 
 /**
- * Checks the template of a long-running workload: `restartPolicy` must be Always, and `activeDeadlineSeconds` must not
- * be set (ValidatePodTemplateSpecForReplicaSet and similar functions).
+ * Checks the pod template of a long-running workload: `restartPolicy` must be Always, and `activeDeadlineSeconds` must
+ * not be set (ValidatePodTemplateSpecForReplicaSet and similar functions).
  */
 export function validateLastingTemplate(
   template: PodTemplateSpec | undefined,
-  field: string,
+  kind: string,
   errors: Errors,
-  kind = "ReplicaSet",
+  claims?: readonly string[],
 ): void {
-  const spec: Partial<PodSpec> = template?.spec ?? {};
-  if (spec.restartPolicy !== "Always" && spec.restartPolicy !== undefined)
-    errors.push(notSupported(`${field}.spec.restartPolicy`, spec.restartPolicy, ["Always"]));
-  if (spec.activeDeadlineSeconds !== undefined)
-    errors.push(forbidden(`${field}.spec.activeDeadlineSeconds`, `activeDeadlineSeconds in ${kind} is not Supported`));
+  validatePodTemplate(template, "spec.template", errors, claims);
+  validateOneOf(template?.spec?.restartPolicy, ["Always"], "spec.template.spec.restartPolicy", errors);
+  if (template?.spec?.activeDeadlineSeconds !== undefined)
+    errors.push(
+      forbidden("spec.template.spec.activeDeadlineSeconds", `activeDeadlineSeconds in ${kind} is not Supported`),
+    );
+}
+
+/** Checks the selector and the pod template of a Deployment, a ReplicaSet or a DaemonSet. */
+export function validateSelectedTemplate(spec: WorkloadSpec, kind: "ReplicaSet" | "DaemonSet", errors: Errors): void {
+  validateSelector(spec.selector, kind === "DaemonSet" ? "daemonset" : "deployment", errors);
+  validateSelectorMatches(spec, errors);
+  validateLastingTemplate(spec.template, kind, errors);
 }
 
 /** Reports an error if an immutable field differs from its old value (core/validation ValidateImmutableField). */

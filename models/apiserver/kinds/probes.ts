@@ -1,8 +1,8 @@
 /** Checks probes and lifecycle hooks (kubernetes pkg/apis/core/validation/validation.go). */
 import type { Container, IntOrString, Probe } from "../../machinery/kinds/index.ts";
-import { validateNotNegative, validateOneOf } from "./common.ts";
+import { validateNotNegative, validateOneOf, validatePort } from "./common.ts";
 import { type Errors, forbidden, invalid, invalidAll, required } from "./fields.ts";
-import { matching, portName, portNumber } from "./names.ts";
+import { matching } from "./names.ts";
 
 /** The actions that a probe or a lifecycle hook can specify, such as `exec` and `httpGet`. */
 interface Handler {
@@ -18,15 +18,11 @@ interface Handler {
   readonly sleep?: { readonly seconds?: number };
 }
 
+const ACTIONS = ["exec", "httpGet", "tcpSocket", "grpc", "sleep"] as const;
+
 const headerName = matching("[-A-Za-z0-9]+", "a valid HTTP header must consist of alphanumeric characters or '-'", [
   "X-Header-Name",
 ]);
-
-/** Validates a port, which is a number or a port name (ValidatePortNumOrName). */
-function validatePort(port: IntOrString | undefined, field: string, errors: Errors): void {
-  if (typeof port === "string") invalidAll(errors, field, port, portName(port));
-  else invalidAll(errors, field, port ?? 0, portNumber(port ?? 0));
-}
 
 /** Checks that a sleep hook can finish within the pod's grace period (validateSleepAction). */
 function validateSleep(seconds: number, graceSeconds: number | undefined, field: string, errors: Errors): void {
@@ -40,39 +36,21 @@ function validateSleep(seconds: number, graceSeconds: number | undefined, field:
  * (validateHandler).
  */
 function validateHandler(handler: Handler, field: string, errors: Errors, graceSeconds?: number): void {
-  const more = (name: string, told: number) => {
-    if (told > 0) errors.push(forbidden(`${field}.${name}`, "may not specify more than 1 handler type"));
-    return told === 0;
-  };
-  let told = 0;
-  if (handler.exec !== undefined) {
-    if (more("exec", told) && (handler.exec.command ?? []).length === 0) errors.push(required(`${field}.exec.command`));
-    told++;
-  }
-  if (handler.httpGet !== undefined) {
-    if (more("httpGet", told)) {
-      if (!handler.httpGet.path) errors.push(required(`${field}.httpGet.path`));
-      validatePort(handler.httpGet.port, `${field}.httpGet.port`, errors);
-      validateOneOf(handler.httpGet.scheme, ["HTTP", "HTTPS"], `${field}.httpGet.scheme`, errors);
-      for (const { name = "" } of handler.httpGet.httpHeaders ?? [])
-        invalidAll(errors, `${field}.httpGet.httpHeaders`, name, headerName(name));
-    }
-    told++;
-  }
-  if (handler.tcpSocket !== undefined) {
-    if (more("tcpSocket", told)) validatePort(handler.tcpSocket.port, `${field}.tcpSocket.port`, errors);
-    told++;
-  }
-  if (handler.grpc !== undefined) {
-    if (more("grpc", told))
-      invalidAll(errors, `${field}.grpc.port`, handler.grpc.port ?? 0, portNumber(handler.grpc.port ?? 0));
-    told++;
-  }
-  if (handler.sleep !== undefined) {
-    if (more("sleep", told)) validateSleep(handler.sleep.seconds ?? 0, graceSeconds, `${field}.sleep`, errors);
-    told++;
-  }
-  if (told === 0) errors.push(required(field, "must specify a handler type"));
+  const { exec, httpGet, tcpSocket, grpc, sleep } = handler;
+  if (exec !== undefined) {
+    if ((exec.command ?? []).length === 0) errors.push(required(`${field}.exec.command`));
+  } else if (httpGet !== undefined) {
+    if (!httpGet.path) errors.push(required(`${field}.httpGet.path`));
+    validatePort(httpGet.port ?? 0, `${field}.httpGet.port`, errors);
+    validateOneOf(httpGet.scheme, ["HTTP", "HTTPS"], `${field}.httpGet.scheme`, errors);
+    for (const { name = "" } of httpGet.httpHeaders ?? [])
+      invalidAll(errors, `${field}.httpGet.httpHeaders`, name, headerName(name));
+  } else if (tcpSocket !== undefined) validatePort(tcpSocket.port ?? 0, `${field}.tcpSocket.port`, errors);
+  else if (grpc !== undefined) validatePort(grpc.port ?? 0, `${field}.grpc.port`, errors);
+  else if (sleep !== undefined) validateSleep(sleep.seconds ?? 0, graceSeconds, `${field}.sleep`, errors);
+  else errors.push(required(field, "must specify a handler type"));
+  for (const name of ACTIONS.filter((action) => handler[action] !== undefined).slice(1))
+    errors.push(forbidden(`${field}.${name}`, "may not specify more than 1 handler type"));
 }
 
 /**
@@ -86,10 +64,9 @@ function validateProbe(probe: Probe, field: string, errors: Errors): void {
   validateNotNegative(probe.periodSeconds, `${field}.periodSeconds`, errors);
   validateNotNegative(probe.successThreshold, `${field}.successThreshold`, errors);
   validateNotNegative(probe.failureThreshold, `${field}.failureThreshold`, errors);
-  if (probe.terminationGracePeriodSeconds !== undefined && probe.terminationGracePeriodSeconds <= 0)
-    errors.push(
-      invalid(`${field}.terminationGracePeriodSeconds`, probe.terminationGracePeriodSeconds, "must be greater than 0"),
-    );
+  const grace = probe.terminationGracePeriodSeconds;
+  if (grace !== undefined && grace <= 0)
+    errors.push(invalid(`${field}.terminationGracePeriodSeconds`, grace, "must be greater than 0"));
 }
 
 /**
@@ -110,14 +87,9 @@ function validateRestartingProbe(probe: Probe | undefined, field: string, errors
 function validateReadinessProbe(probe: Probe | undefined, field: string, errors: Errors): void {
   if (probe === undefined) return;
   validateProbe(probe, field, errors);
-  if (probe.terminationGracePeriodSeconds !== undefined)
-    errors.push(
-      invalid(
-        `${field}.terminationGracePeriodSeconds`,
-        probe.terminationGracePeriodSeconds,
-        "must not be set for readinessProbes",
-      ),
-    );
+  const grace = probe.terminationGracePeriodSeconds;
+  if (grace !== undefined)
+    errors.push(invalid(`${field}.terminationGracePeriodSeconds`, grace, "must not be set for readinessProbes"));
 }
 
 /** Checks the probes and hooks of a container, in a pod with this grace period. */

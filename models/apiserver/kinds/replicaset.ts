@@ -3,13 +3,7 @@ import { type KindRules, specChanged } from "./base.ts";
 import { validateNotNegative } from "./common.ts";
 import { type Errors, invalid } from "./fields.ts";
 import { filled, mapped } from "./fill.ts";
-import {
-  validateCounts,
-  validateImmutable,
-  validateLastingTemplate,
-  validateSelectedTemplate,
-  validateSelector,
-} from "./pod-template.ts";
+import { validateCounts, validateImmutable, validateSelectedTemplate } from "./pod-template.ts";
 import { podTemplateDefaults } from "./stored-template.ts";
 import { workloadWarnings } from "./warnings/pods.ts";
 
@@ -33,9 +27,7 @@ function validateReplicaSet(set: ReplicaSet, errors: Errors): void {
   const spec: Partial<ReplicaSet["spec"]> = set.spec ?? {};
   validateNotNegative(spec.replicas, "spec.replicas", errors);
   validateNotNegative(spec.minReadySeconds, "spec.minReadySeconds", errors);
-  validateSelector(spec.selector, "deployment", "spec.selector", errors);
-  validateSelectedTemplate(spec.template, spec.selector, "spec.template", errors);
-  validateLastingTemplate(spec.template, "spec.template", errors);
+  validateSelectedTemplate(spec, "ReplicaSet", errors);
 }
 
 /**

@@ -2,9 +2,9 @@ import type { ReplicationController } from "../../machinery/kinds/index.ts";
 import { withMeta } from "../../machinery/meta.ts";
 import { type KindRules, specChanged } from "./base.ts";
 import { validateNotNegative } from "./common.ts";
-import { type Errors, forbidden, invalid, notSupported, required } from "./fields.ts";
+import { type Errors, invalid, required } from "./fields.ts";
 import { filled, mapped } from "./fill.ts";
-import { validatePodTemplate } from "./pod-spec.ts";
+import { validateLastingTemplate } from "./pod-template.ts";
 import { podTemplateDefaults } from "./stored-template.ts";
 import { workloadWarnings } from "./warnings/pods.ts";
 
@@ -54,13 +54,7 @@ function validate(controller: ReplicationController, errors: Errors): void {
   const labels = template.metadata?.labels ?? {};
   if (Object.keys(selector).some((key) => labels[key] !== selector[key]))
     errors.push(invalid("spec.template.metadata.labels", labels, "`selector` does not match template `labels`"));
-  validatePodTemplate(template, "spec.template", errors);
-  const { restartPolicy = "Always", activeDeadlineSeconds } = template.spec ?? {};
-  if (restartPolicy !== "Always")
-    errors.push(notSupported("spec.template.spec.restartPolicy", restartPolicy, ["Always"]));
-  const unsupported = "activeDeadlineSeconds in ReplicationController is not Supported";
-  if (activeDeadlineSeconds !== undefined)
-    errors.push(forbidden("spec.template.spec.activeDeadlineSeconds", unsupported));
+  validateLastingTemplate(template, "ReplicationController", errors);
 }
 
 const PARTS = ["fullyLabeledReplicas", "readyReplicas", "availableReplicas"] as const;

@@ -13,8 +13,8 @@ import type {
   Toleration,
   TopologySpreadConstraint,
 } from "../../machinery/kinds/index.ts";
-import { validateLabelSelector, validateOneOf } from "./common.ts";
-import { duplicate, type Errors, forbidden, invalid, invalidAll, notSupported, required } from "./fields.ts";
+import { validateLabelSelector, validateOneOf, validateOperatorValues } from "./common.ts";
+import { duplicate, type Errors, invalid, invalidAll, notSupported, required } from "./fields.ts";
 import { validateLabelKeys } from "./label-keys.ts";
 import { validateLabels } from "./meta.ts";
 import { dnsLabel, dnsSubdomain, labelValue, qualifiedName } from "./names.ts";
@@ -128,27 +128,14 @@ export function validateNodeSelector(selector: NodeSelector, field: string, erro
  * (ValidateNodeSelectorRequirement).
  */
 function validateNodeSelectorTerm(term: NodeSelectorTerm, field: string, errors: Errors): void {
-  (term.matchExpressions ?? []).forEach(({ key, operator, values }, index) => {
+  (term.matchExpressions ?? []).forEach((requirement, index) => {
+    const { key, operator, values } = requirement;
     const at = `${field}.matchExpressions[${index}]`;
-    const count = (values ?? []).length;
-    switch (operator) {
-      case "In":
-      case "NotIn":
-        if (count === 0) errors.push(required(`${at}.values`, "must be specified when `operator` is 'In' or 'NotIn'"));
-        break;
-      case "Exists":
-      case "DoesNotExist":
-        if (count > 0)
-          errors.push(forbidden(`${at}.values`, "may not be specified when `operator` is 'Exists' or 'DoesNotExist'"));
-        break;
-      case "Gt":
-      case "Lt":
-        if (count !== 1)
-          errors.push(required(`${at}.values`, "must be specified single value when `operator` is 'Lt' or 'Gt'"));
-        break;
-      default:
-        errors.push(invalid(`${at}.operator`, operator ?? "", "not a valid selector operator"));
-    }
+    if (operator === "Gt" || operator === "Lt") {
+      if (values?.length !== 1)
+        errors.push(required(`${at}.values`, "must be specified single value when `operator` is 'Lt' or 'Gt'"));
+    } else if (!validateOperatorValues(requirement, at, errors))
+      errors.push(invalid(`${at}.operator`, operator ?? "", "not a valid selector operator"));
     invalidAll(errors, `${at}.key`, key ?? "", qualifiedName(key ?? ""));
   });
   (term.matchFields ?? []).forEach((requirement, index) => {
@@ -184,10 +171,7 @@ function validateSpread(constraints: readonly TopologySpreadConstraint[], field:
     const { maxSkew, topologyKey, whenUnsatisfiable, minDomains } = constraint;
     if (!(maxSkew > 0)) errors.push(invalid(`${at}.maxSkew`, maxSkew ?? 0, "must be greater than zero"));
     if (!topologyKey) errors.push(required(`${at}.topologyKey`, "can not be empty"));
-    if (whenUnsatisfiable !== "DoNotSchedule" && whenUnsatisfiable !== "ScheduleAnyway")
-      errors.push(
-        notSupported(`${at}.whenUnsatisfiable`, whenUnsatisfiable ?? "", ["DoNotSchedule", "ScheduleAnyway"]),
-      );
+    validateOneOf(whenUnsatisfiable ?? "", ["DoNotSchedule", "ScheduleAnyway"], `${at}.whenUnsatisfiable`, errors);
     const pair = `{${topologyKey}, ${whenUnsatisfiable}}`;
     const later = constraints.slice(index + 1);
     if (later.some((one) => one.topologyKey === topologyKey && one.whenUnsatisfiable === whenUnsatisfiable))

@@ -3,12 +3,12 @@ import type { Service, ServicePort, ServiceSpec } from "../../machinery/kinds/in
 import { legacyCidrErrors } from "../../machinery/net/index.ts";
 import { isExternallyAccessible, needsHealthCheck, withAllocated, withoutTypeDependent } from "../allocation/index.ts";
 import type { KindRules } from "./base.ts";
-import { validateOneOf } from "./common.ts";
+import { validateChoice, validateOneOf, validatePort } from "./common.ts";
 import { endpointAddress } from "./endpoints.ts";
-import { duplicate, type Errors, forbidden, invalid, invalidAll, notSupported, required } from "./fields.ts";
+import { duplicate, type Errors, forbidden, invalid, invalidAll, required } from "./fields.ts";
 import { filled, mapped, mappedList } from "./fill.ts";
 import { validateLabels } from "./meta.ts";
-import { dnsLabel, dnsSubdomain, ipAddress, portName, portNumber } from "./names.ts";
+import { dnsLabel, dnsSubdomain, ipAddress } from "./names.ts";
 import { top } from "./place.ts";
 import {
   serviceWarnings,
@@ -101,8 +101,7 @@ function validateService(service: Service, errors: Errors): void {
   if (type === "ExternalName") validateExternalName(spec.externalName, errors);
   validatePorts(ports, type, errors);
   validateLabels(spec.selector, "spec.selector", errors);
-  if (!spec.sessionAffinity) errors.push(required("spec.sessionAffinity"));
-  else validateOneOf(spec.sessionAffinity, ["ClientIP", "None"], "spec.sessionAffinity", errors);
+  validateChoice(spec.sessionAffinity, ["ClientIP", "None"], "spec.sessionAffinity", errors);
   validateAffinityConfig(spec, errors);
   validateOneOf(spec.internalTrafficPolicy, ["Cluster", "Local"], "spec.internalTrafficPolicy", errors);
   validateExternalTraffic(spec, errors);
@@ -166,8 +165,7 @@ function validateExternalTraffic(spec: Partial<ServiceSpec>, errors: Errors): vo
   if (policy === undefined) return;
   if (!isExternallyAccessible(spec))
     errors.push(invalid("spec.externalTrafficPolicy", policy, "may only be set for externally-accessible services"));
-  else if (policy !== "Cluster" && policy !== "Local")
-    errors.push(notSupported("spec.externalTrafficPolicy", policy, ["Cluster", "Local"]));
+  else validateOneOf(policy, ["Cluster", "Local"], "spec.externalTrafficPolicy", errors);
 }
 
 /**
@@ -186,13 +184,9 @@ function validatePorts(ports: readonly ServicePort[], type: string, errors: Erro
       if (names.has(port.name)) errors.push(duplicate(`${at}.name`, port.name));
       names.add(port.name);
     }
-    invalidAll(errors, `${at}.port`, port.port ?? 0, portNumber(port.port ?? 0));
-    if (!port.protocol) errors.push(required(`${at}.protocol`));
-    else validateOneOf(port.protocol, ["SCTP", "TCP", "UDP"], `${at}.protocol`, errors);
-    if (typeof port.targetPort === "number")
-      invalidAll(errors, `${at}.targetPort`, port.targetPort, portNumber(port.targetPort));
-    else if (port.targetPort !== undefined)
-      invalidAll(errors, `${at}.targetPort`, port.targetPort, portName(port.targetPort));
+    validatePort(port.port ?? 0, `${at}.port`, errors);
+    validateChoice(port.protocol, ["SCTP", "TCP", "UDP"], `${at}.protocol`, errors);
+    if (port.targetPort !== undefined) validatePort(port.targetPort, `${at}.targetPort`, errors);
     if (port.nodePort && type === "ClusterIP")
       errors.push(forbidden(`${at}.nodePort`, `may not be used when \`type\` is '${type}'`));
     const key = `${port.protocol}/${port.port}`;

@@ -14,7 +14,7 @@ import { dnsLabel } from "./names.ts";
 import { validateClaimSpec } from "./persistent-volume-claim.ts";
 import { Place } from "./place.ts";
 import { claimSpecDefaults } from "./pod-defaults.ts";
-import { validateCounts, validateLastingTemplate, validateSelectedTemplate, validateSelector } from "./pod-template.ts";
+import { validateCounts, validateLastingTemplate, validateSelector, validateSelectorMatches } from "./pod-template.ts";
 import { podTemplateDefaults } from "./stored-template.ts";
 import { workloadWarnings } from "./warnings/pods.ts";
 
@@ -113,7 +113,7 @@ function validateStatefulSet(set: StatefulSet, errors: Errors): void {
   validateNotNegative(spec.minReadySeconds, "spec.minReadySeconds", errors);
   validateNotNegative(spec.ordinals?.start, "spec.ordinals.start", errors);
   if (spec.serviceName) invalidAll(errors, "spec.serviceName", spec.serviceName, dnsLabel(spec.serviceName));
-  validateSelector(spec.selector, "statefulset", "spec.selector", errors);
+  validateSelector(spec.selector, "statefulset", errors);
   const claims = spec.volumeClaimTemplates ?? [];
   const volumes = claims.map(({ metadata }) => metadata?.name ?? "");
   claims.forEach((claim, index) => {
@@ -125,8 +125,8 @@ function validateStatefulSet(set: StatefulSet, errors: Errors): void {
   });
   // The controller sets both names of each pod.
   const template = spec.template && mapped(spec.template, "spec", ({ hostname: _, subdomain: __, ...pod }) => pod);
-  validateSelectedTemplate(template, spec.selector, "spec.template", errors, { volumes });
-  validateLastingTemplate(spec.template, "spec.template", errors, "StatefulSet");
+  validateSelectorMatches(spec, errors);
+  validateLastingTemplate(template, "StatefulSet", errors, volumes);
 }
 
 function validateUpdateStrategy(spec: Partial<StatefulSetSpec>, errors: Errors): void {

@@ -8,6 +8,7 @@ import { jsonPatch } from "../../../machinery/json-patch.ts";
 import type { Json, KubeObject } from "../../../machinery/kinds/index.ts";
 import { internalError } from "../../../machinery/status.ts";
 import type { FieldType } from "../../../machinery/types/index.ts";
+import { hasShapeOf } from "../../kinds/decoding.ts";
 import { canonical } from "../../kinds/stored/forms.ts";
 import { type Denial, type Invocation, invocationsOf } from "./bindings.ts";
 import { conditionsHold, Evaluation, scopeOf } from "./evaluation.ts";
@@ -130,8 +131,7 @@ function isUndeclared(type: FieldType | undefined): boolean {
 }
 
 function isUnfit(type: FieldType | undefined, value: Json): boolean {
-  if (type === undefined || value === null) return isUndeclared(type);
-  return type.kind === "basic" ? !type.accepts(value) : type.kind === "list" ? !Array.isArray(value) : !isObject(value);
+  return type === undefined || (value !== null && !hasShapeOf(type, value));
 }
 
 function isAtomic(type: FieldType | undefined, value: Json): boolean {

@@ -2,7 +2,7 @@
 import type { ApiRequest, ResourceName, ReviewCall, ReviewOutcome, Status } from "../../../machinery/api.ts";
 import type { Json, KubeObject, LabelSelector } from "../../../machinery/kinds/index.ts";
 import type { FieldType } from "../../../machinery/types/index.ts";
-import type { ServiceReference } from "../../kinds/custom/schema.ts";
+import type { ClientConfig } from "../../kinds/custom/schema.ts";
 import type { AdmissionContext } from "../../strategy.ts";
 import type { Condition, Expressions, Variable } from "./expressions.ts";
 
@@ -69,7 +69,7 @@ export interface Hook {
 
 export interface Webhook extends Hook, Selectors {
   readonly name: string;
-  readonly clientConfig: { readonly url?: string; readonly caBundle?: string; readonly service?: ServiceReference };
+  readonly clientConfig: ClientConfig;
   readonly rules?: readonly Rule[];
   readonly timeoutSeconds?: number;
   readonly admissionReviewVersions?: readonly string[];

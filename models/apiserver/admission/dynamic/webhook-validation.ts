@@ -1,7 +1,6 @@
 /** Validation of webhook configurations (kubernetes pkg/apis/admissionregistration/validation). */
-import { validateClientService, validateClientUrl } from "../../kinds/custom/client-config.ts";
-import type { ServiceReference } from "../../kinds/custom/schema.ts";
-import { dns1035Label, dnsSubdomain } from "../../kinds/names.ts";
+import { REVIEW_VERSIONS, validateClientConfig, validateReviewVersions } from "../../kinds/custom/client-config.ts";
+import { dnsSubdomain } from "../../kinds/names.ts";
 import type { Place } from "../../kinds/place.ts";
 import type { Expressions } from "./expressions.ts";
 import {
@@ -13,7 +12,6 @@ import {
 } from "./match-validation.ts";
 import type { Webhook } from "./types.ts";
 
-export const REVIEW_VERSIONS: readonly string[] = ["v1", "v1beta1"];
 const SIDE_EFFECTS = ["None", "NoneOnDryRun"];
 
 /**
@@ -42,25 +40,8 @@ export function validateWebhooks(webhooks: Place, expressions: Expressions, allo
     validateClientConfig(webhook.at("clientConfig"), isPlain);
     validateMatchConditions(webhook.at("matchConditions"), false, expressions);
     const versions = webhook.at("admissionReviewVersions");
-    if (!versions.isEmpty || !isPlain) validateVersions(versions);
+    if (!versions.isEmpty || !isPlain)
+      validateReviewVersions(versions, `must specify one of ${REVIEW_VERSIONS.join(", ")}`);
     if (!name.isEmpty) name.addTo(names);
   }
-}
-
-function validateClientConfig(config: Place, isPlain: boolean): void {
-  const url = config.at("url");
-  const service = config.at("service");
-  if (url.isSet === service.isSet) config.missing("exactly one of url or service is required");
-  else if (url.isSet) validateClientUrl(isPlain ? url.text.replace("http", "https") : url.text, url.path, url.errors);
-  else validateClientService(service.value as ServiceReference, service.path, service.errors);
-}
-
-function validateVersions(versions: Place): void {
-  const accepted = REVIEW_VERSIONS.join(", ");
-  if (!versions.require(`must specify one of ${accepted}`)) return;
-  for (const [i, version] of versions.items.entries())
-    if (versions.texts.indexOf(version.text) < i) version.invalid("duplicate version");
-    else version.check(dns1035Label);
-  if (!versions.texts.some((version) => REVIEW_VERSIONS.includes(version)))
-    versions.invalid(`must include at least one of ${accepted}`);
 }

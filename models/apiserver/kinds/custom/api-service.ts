@@ -3,7 +3,9 @@ import { base64Length } from "../../../machinery/base64.ts";
 import { deepEqual } from "../../../machinery/equality.ts";
 import type { Condition, KubeObject } from "../../../machinery/kinds/index.ts";
 import type { KindRules } from "../base.ts";
-import { type Errors, invalid, invalidAll, notSupported, required } from "../fields.ts";
+import { validateOneOf } from "../common.ts";
+import { type Errors, invalid, invalidAll, required } from "../fields.ts";
+import { filled, mappedAt } from "../fill.ts";
 import { dns1035Label, dnsSubdomain, pathSegment, portNumber } from "../names.ts";
 import { condition } from "./names.ts";
 import type { ServiceReference } from "./schema.ts";
@@ -64,17 +66,12 @@ function validate({ metadata, spec }: ApiService, errors: Errors): void {
 }
 
 const NOT_PROXIED = "requests are not passed on to the service of an APIService, because containers run no code";
-const STATUSES = ["True", "False", "Unknown"];
 
 export const API_SERVICE: KindRules<ApiService> = {
   name: pathSegment,
   hasPlainFinalizers: true,
   needsVersion: true,
-  defaults(object) {
-    const { service } = object.spec;
-    if (service === undefined || service.port !== undefined) return object;
-    return { ...object, spec: { ...object.spec, service: { ...service, port: 443 } } };
-  },
+  defaults: (object) => mappedAt(object, "spec.service", (service) => filled(service, { port: 443 })),
   /**
    * Sets the Available condition of an APIService as it is written: true if the API server itself serves the API, and
    * false if a Service does. In the real server, a controller sets the same condition a moment later.
@@ -102,7 +99,7 @@ export const API_SERVICE: KindRules<ApiService> = {
   },
   validateStatus({ status }, _old, errors) {
     status?.conditions?.forEach(({ status: value = "" }, i) => {
-      if (!STATUSES.includes(value)) errors.push(notSupported(`status.conditions[${i}].status`, value, STATUSES));
+      validateOneOf(value, ["True", "False", "Unknown"], `status.conditions[${i}].status`, errors);
     });
   },
   warnings: ({ spec }) => (spec.service === undefined ? [] : [`seatrial: ${NOT_PROXIED}`]),

@@ -1,12 +1,35 @@
 /** Validates the `clientConfig` of a webhook (apiserver pkg/util/webhook/validation.go). */
 import { parseUrl } from "../../../machinery/net/url.ts";
 import { type Errors, invalid, required } from "../fields.ts";
-import { dnsSubdomain, portNumber } from "../names.ts";
+import { dns1035Label, dnsSubdomain, portNumber } from "../names.ts";
+import type { Place } from "../place.ts";
 import type { ServiceReference } from "./schema.ts";
 
 const FORM = "; desired format: https://host[/path]";
 
-export function validateClientUrl(text: string, path: string, errors: Errors): void {
+/** The versions of AdmissionReview and ConversionReview that the server can send. */
+export const REVIEW_VERSIONS: readonly string[] = ["v1", "v1beta1"];
+
+/** Checks the review versions that a webhook accepts. `detail` explains the error for an empty list. */
+export function validateReviewVersions(versions: Place, detail = ""): void {
+  if (!versions.require(detail)) return;
+  for (const [i, version] of versions.items.entries())
+    if (versions.texts.indexOf(version.text) < i) version.invalid("duplicate version");
+    else version.check(dns1035Label);
+  if (!versions.texts.some((version) => REVIEW_VERSIONS.includes(version)))
+    versions.invalid(`must include at least one of ${REVIEW_VERSIONS.join(", ")}`);
+}
+
+/** Checks that a webhook has either a URL or a Service. If `isPlain` is true, its `http` URL counts as `https`. */
+export function validateClientConfig(config: Place, isPlain = false): void {
+  const url = config.at("url");
+  const service = config.at("service");
+  if (url.isSet === service.isSet) config.missing("exactly one of url or service is required");
+  else if (url.isSet) validateClientUrl(isPlain ? url.text.replace("http", "https") : url.text, url.path, url.errors);
+  else validateClientService(service.value as ServiceReference, service.path, service.errors);
+}
+
+function validateClientUrl(text: string, path: string, errors: Errors): void {
   const url = parseUrl(text);
   if (typeof url === "string") {
     errors.push(required(path, `url must be a valid URL: ${url}${FORM}`));

@@ -2,6 +2,7 @@ import { isObject, memoized } from "../../../kernel/index.ts";
 import type { Json } from "../../../machinery/kinds/index.ts";
 import { type FieldType, structNamed } from "../../../machinery/types/index.ts";
 import { decoded } from "../decoding.ts";
+import { mappedList } from "../fill.ts";
 import { type JsonObject, keepsUnknown, META_FIELDS, type Schema, schemaOfField } from "./schema.ts";
 
 const NO_FIELDS: Schema = {};
@@ -31,7 +32,7 @@ function prunedIn(
   const keeps = isKept || keepsUnknown(schema);
   if (Array.isArray(value)) {
     const items = schema.items ?? NO_FIELDS;
-    return withItems(value, (item, i) => prunedIn(items, item, false, keeps, unknown, `${path}[${i}]`));
+    return mappedList(value, (item, i) => prunedIn(items, item, false, keeps, unknown, `${path}[${i}]`));
   }
   if (!isObject(value)) return value;
   const isEmbedded = isResource || schema["x-kubernetes-embedded-resource"] === true;
@@ -55,7 +56,7 @@ function metadataType(): FieldType {
 
 function knownIn(type: FieldType, value: Json, unknown: string[], path: string): Json {
   if (type.kind === "list" && Array.isArray(value))
-    return withItems(value, (item, i) => knownIn(type.of, item, unknown, `${path}[${i}]`));
+    return mappedList(value, (item, i) => knownIn(type.of, item, unknown, `${path}[${i}]`));
   if (type.kind !== "struct" || !isObject(value)) return value;
   return withFields(value, (inner, name) => {
     const field = type.of.fields.get(name);
@@ -70,7 +71,7 @@ function knownIn(type: FieldType, value: Json, unknown: string[], path: string):
 export function defaulted(schema: Schema, value: Json): Json {
   if (Array.isArray(value)) {
     const { items } = schema;
-    return items === undefined ? value : withItems(value, (item) => defaulted(items, presentOr(items, item) ?? null));
+    return items === undefined ? value : mappedList(value, (item) => defaulted(items, presentOr(items, item) ?? null));
   }
   if (!isObject(value)) return value;
   const isEmbedded = schema["x-kubernetes-embedded-resource"] === true;
@@ -110,12 +111,6 @@ const defaultsOf = memoized((schema: Schema): readonly (readonly [name: string, 
 
 function presentOr({ nullable, default: preset }: Schema, value: Json): Json | undefined {
   return value === null && nullable !== true ? (preset ?? undefined) : value;
-}
-
-/** The list with changed items; the same list if none changes. */
-export function withItems<T>(list: readonly T[], change: (item: T, index: number) => T): readonly T[] {
-  const changed = list.map(change);
-  return changed.some((item, i) => item !== list[i]) ? changed : list;
 }
 
 /** The object with changed fields, and without those that become undefined; the same object if none changes. */

@@ -5,8 +5,8 @@ import type { ReviewOutcome } from "../../../machinery/api.ts";
 import type { Json, KubeObject, StringMap } from "../../../machinery/kinds/index.ts";
 import type { Errors } from "../fields.ts";
 import { validateAnnotations, validateLabels } from "../meta.ts";
+import { REVIEW_VERSIONS } from "./client-config.ts";
 import { defaulted, pruned } from "./complete.ts";
-import { REVIEW_VERSIONS } from "./definition-validation.ts";
 import {
   type Definition,
   type JsonObject,
@@ -90,6 +90,7 @@ export function convertedAtOnce(
  * conversion webhook.
  */
 export interface ConversionTask {
+  /** The definition that the server had when the conversion began. */
   readonly definition: KubeObject;
   readonly objects: readonly KubeObject[];
   readonly apiVersion: string;

@@ -2,9 +2,11 @@
 import { utf8Length } from "../../../machinery/base64.ts";
 import { isConditionTrue } from "../../../machinery/conditions.ts";
 import { deepEqual } from "../../../machinery/equality.ts";
-import { duplicate, type Errors, forbidden, IMMUTABLE, invalid, notSupported, required, tooMany } from "../fields.ts";
-import { dns1035Label, dnsSubdomain } from "../names.ts";
-import { isValidCaBundle, validateClientService, validateClientUrl } from "./client-config.ts";
+import { validateChoice } from "../common.ts";
+import { duplicate, type Errors, forbidden, IMMUTABLE, invalid, required, tooMany } from "../fields.ts";
+import { dnsSubdomain } from "../names.ts";
+import { Place } from "../place.ts";
+import { isValidCaBundle, validateClientConfig, validateReviewVersions } from "./client-config.ts";
 import type { SchemaLibraries } from "./libraries.ts";
 import { validateLabel, validateNames } from "./name-checks.ts";
 import { APPROVAL_ANNOTATION, approvalOf } from "./names.ts";
@@ -21,7 +23,7 @@ export function validateDefinition(definition: Definition, libraries: SchemaLibr
   if (group === "") errors.push(required("spec.group"));
   else if (problems.length > 0) errors.push(invalid("spec.group", group, problems.join(",")));
   else if (!group.includes(".")) errors.push(invalid("spec.group", group, "should be a domain with at least one dot"));
-  validateChoice(spec.scope, "spec.scope", ["Cluster", "Namespaced"], errors);
+  validateChoice(spec.scope, ["Cluster", "Namespaced"], "spec.scope", errors);
   const shared = sharedParts(versions);
   validateVersions(versions, shared, libraries, errors);
   for (const name of ["plural", "singular", "kind", "listKind"] as const)
@@ -35,11 +37,6 @@ export function validateDefinition(definition: Definition, libraries: SchemaLibr
   const instead =
     "cannot set to true, set x-kubernetes-preserve-unknown-fields to true in spec.versions[*].schema instead";
   if (spec.preserveUnknownFields === true) errors.push(invalid("spec.preserveUnknownFields", true, instead));
-}
-
-function validateChoice(value: string | undefined, field: string, choices: readonly string[], errors: Errors): void {
-  if (!value) errors.push(required(field));
-  else if (!choices.includes(value)) errors.push(notSupported(field, value, choices));
 }
 
 // ---- Versions
@@ -204,34 +201,21 @@ function schemaAt(root: Schema, path: string): Schema | string {
 const CLIENT = "spec.conversion.webhookClientConfig";
 const REVIEWS = "spec.conversion.conversionReviewVersions";
 
-/** The versions of ConversionReview that the server can send. */
-export const REVIEW_VERSIONS: readonly string[] = ["v1", "v1beta1"];
-
 function validateConversion({ spec }: Definition, errors: Errors): void {
   const { strategy, webhook = {} } = spec.conversion ?? { strategy: "None" };
   const { clientConfig, conversionReviewVersions: versions = [] } = webhook;
   if (strategy !== "None" && spec.preserveUnknownFields === true)
     errors.push(invalid("spec.conversion.strategy", strategy, "must be None if spec.preserveUnknownFields is true"));
-  validateChoice(strategy, "spec.conversion.strategy", ["None", "Webhook"], errors);
+  validateChoice(strategy, ["None", "Webhook"], "spec.conversion.strategy", errors);
   if (strategy !== "Webhook") {
     const detail = "should not be set when strategy is not set to Webhook";
     if (clientConfig !== undefined) errors.push(forbidden(CLIENT, detail));
     if (versions.length > 0) errors.push(forbidden(REVIEWS, detail));
     return;
   }
-  const { url, service } = clientConfig ?? {};
   if (clientConfig === undefined) errors.push(required(CLIENT, "required when strategy is set to Webhook"));
-  else if ((url === undefined) === (service === undefined))
-    errors.push(required(CLIENT, "exactly one of url or service is required"));
-  else if (url !== undefined) validateClientUrl(url, `${CLIENT}.url`, errors);
-  else validateClientService(service!, `${CLIENT}.service`, errors);
-  versions.forEach((version, i) => {
-    const problems = versions.indexOf(version) < i ? ["duplicate version"] : dns1035Label(version);
-    for (const error of problems) errors.push(invalid(`${REVIEWS}[${i}]`, version, error));
-  });
-  if (versions.length === 0) errors.push(required(REVIEWS));
-  else if (!versions.some((version) => REVIEW_VERSIONS.includes(version)))
-    errors.push(invalid(REVIEWS, versions, `must include at least one of ${REVIEW_VERSIONS.join(", ")}`));
+  else validateClientConfig(new Place(clientConfig, CLIENT, errors));
+  validateReviewVersions(new Place(versions, REVIEWS, errors));
 }
 
 // ---- Status and updates

@@ -5,7 +5,7 @@ import type { Json, ObjectMeta } from "../../../machinery/kinds/index.ts";
 import { structNamed } from "../../../machinery/types/index.ts";
 import { decoded, typeErrorsOf } from "../decoding.ts";
 import { type Errors, invalid, required } from "../fields.ts";
-import { validateCustomFinalizerName, validateObjectMeta } from "../meta.ts";
+import { validateObjectMeta } from "../meta.ts";
 import { pathSegment } from "../names.ts";
 import { kindError } from "./name-checks.ts";
 import type { JsonObject, Schema } from "./schema.ts";
@@ -38,7 +38,7 @@ export function validateResource(object: JsonObject, path: string, errors: Error
   const own: Errors = [];
   // An embedded resource does not need a name, so validate it with a placeholder.
   const named = { ...meta, name: meta.name || "name" };
-  validateObjectMeta(named, Boolean(meta.namespace), pathSegment, own, validateCustomFinalizerName);
+  validateObjectMeta(named, Boolean(meta.namespace), pathSegment, own, true);
   for (const error of own) errors.push({ ...error, field: at(error.field) });
 }
 

@@ -3,6 +3,7 @@
 import { isObject, memoized } from "../../../kernel/index.ts";
 import type { Json } from "../../../machinery/kinds/index.ts";
 import { ownField } from "../../../machinery/meta.ts";
+import { validateOneOf } from "../common.ts";
 import { type Errors, forbidden, invalid, notSupported, required } from "../fields.ts";
 import { pruned } from "./complete.ts";
 import { validateEmbedded, validateResource } from "./embedded.ts";
@@ -125,8 +126,7 @@ function validateMapType(schema: Schema, path: string, errors: Errors): void {
   const kind = schema[MAP_TYPE];
   if (kind === undefined) return;
   if (schema.type !== "object") errors.push(wrongType(schema, path, `must be object if ${MAP_TYPE} is specified`));
-  const kinds = ["atomic", "granular"];
-  if (!kinds.includes(kind)) errors.push(notSupported(`${path}.${MAP_TYPE}`, kind, kinds));
+  validateOneOf(kind, ["atomic", "granular"], `${path}.${MAP_TYPE}`, errors);
 }
 
 function validateListType(schema: Schema, path: string, errors: Errors): void {
@@ -143,8 +143,7 @@ function validateListType(schema: Schema, path: string, errors: Errors): void {
     if (!isAtomic)
       errors.push(invalid(field, items[LIST_TYPE], `must be atomic as item of a list with ${LIST_TYPE}=set`));
   }
-  const kinds = ["atomic", "set", "map"];
-  if (kind !== undefined && !kinds.includes(kind)) errors.push(notSupported(`${path}.${LIST_TYPE}`, kind, kinds));
+  validateOneOf(kind, ["atomic", "set", "map"], `${path}.${LIST_TYPE}`, errors);
   if (kind !== "map" && hasKeyword(schema, KEYS)) {
     const field = `${path}.${LIST_TYPE}`;
     const detail = `must be map if ${KEYS} is non-empty`;

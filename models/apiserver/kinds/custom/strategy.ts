@@ -9,6 +9,7 @@ import type { ResourceInfo } from "../../../machinery/resources.ts";
 import type { FieldError, Strategy } from "../../strategy.ts";
 import { customStrategy, kindStrategy } from "../base.ts";
 import { type Errors, invalid, required } from "../fields.ts";
+import { STANDARD_FINALIZERS } from "../meta.ts";
 import { defaulted, pruned } from "./complete.ts";
 import { definitionRules } from "./definition.ts";
 import { validateEmbedded } from "./embedded.ts";
@@ -195,8 +196,6 @@ function validateReplicas(object: KubeObject, path: string | undefined, errors: 
   } else if (value < 0) errors.push(invalid(path, value, "should be a non-negative integer"));
   else if (value >= 2 ** 31) errors.push(invalid(path, value, `should be less than or equal to ${2 ** 31 - 1}`));
 }
-
-const STANDARD_FINALIZERS = ["orphan", "foregroundDeletion", "kubernetes"];
 
 function finalizerWarnings({ metadata }: KubeObject, old: KubeObject | null): readonly string[] {
   const known = [...STANDARD_FINALIZERS, ...(old?.metadata.finalizers ?? [])];

@@ -127,11 +127,3 @@ export function spoiled<O extends KubeObject>(object: O, path: string, value: un
   else at[last] = value;
   return copy;
 }
-
-export function frozen<T>(value: T): T {
-  if (typeof value === "object" && value !== null && !Object.isFrozen(value)) {
-    Object.freeze(value);
-    for (const inner of Object.values(value)) frozen(inner);
-  }
-  return value;
-}
