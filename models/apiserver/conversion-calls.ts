@@ -3,7 +3,6 @@ import { emptyOrderedMap, mapSet } from "../kernel/index.ts";
 import type { ApiRequest, ApiWatchRequest, ReviewCall, Status } from "../machinery/api.ts";
 import { uidFrom } from "../machinery/hash.ts";
 import type { KubeObject } from "../machinery/kinds/index.ts";
-import { failure } from "../machinery/status.ts";
 import { serviceFailure } from "./admission/dynamic/services.ts";
 import type { Conversion } from "./conversions.ts";
 import { NOT_CONVERTED } from "./kinds/custom/client-config.ts";
@@ -15,6 +14,7 @@ import {
   hasWebhook,
 } from "./kinds/custom/conversion.ts";
 import type { Definition } from "./kinds/custom/schema.ts";
+import { plainFailure } from "./rest/answers.ts";
 import type { ServerTurn } from "./turn.ts";
 
 /** The timeout of a conversion webhook call (apiserver pkg/util/webhook, defaultRequestTimeout). */
@@ -28,35 +28,23 @@ export function definitionFor(turn: ServerTurn, request: ApiRequest | ApiWatchRe
   return request.apiVersion === undefined ? undefined : turn.definitionOf(request.resource);
 }
 
-export function conversionFailure(message: string): Status {
-  return failure("", 500, message);
-}
-
 /**
  * Returns the webhook call that converts a batch of custom resource objects to another API version. If the conversion
- * webhook cannot be called, returns the error status for the request that needs it.
+ * webhook cannot be called, returns the error status for the request that needs it. A webhook behind a Service reaches
+ * this function only if the Service has an external name or leads to a simulated program, because `definitionOf`
+ * disables all others.
  */
 export function callFor(turn: ServerTurn, task: ConversionTask): ReviewCall | Status {
-  const call = resolved(turn, task.definition as Definition);
-  if (typeof call !== "string") return call;
-  return conversionFailure(convertedBy(task, "", { kind: "failed", message: call }) as string);
-}
-
-/**
- * Returns the call to a CustomResourceDefinition's conversion webhook, with its URL resolved, or an error message. A
- * webhook behind a Service reaches this function only if the Service has an external name or leads to a simulated
- * program, because `definitionOf` disables all others.
- */
-function resolved(turn: ServerTurn, { metadata, spec }: Definition): ReviewCall | string {
-  if (turn.state.config.webhooks === undefined) return "this cluster calls no webhooks";
+  if (turn.state.config.webhooks === undefined)
+    return plainFailure(convertedBy(task, "", { kind: "failed", message: "this cluster calls no webhooks" }) as string);
+  const { metadata, spec } = task.definition as Definition;
   const { url, service, caBundle } = spec.conversion?.webhook?.clientConfig ?? {};
-  const call = {
+  return {
     name: metadata.name,
     timeoutSeconds: TIMEOUT_SECONDS,
     ...(caBundle === undefined ? {} : { caBundle }),
+    url: (service === undefined ? url : turn.urlBehind(service)) ?? "",
   };
-  if (service === undefined) return { ...call, url: url ?? "" };
-  return { ...call, url: turn.urlBehind(service) ?? "" };
 }
 
 /**

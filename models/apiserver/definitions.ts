@@ -2,7 +2,7 @@
  * The CustomResourceDefinition controllers, which run in each API server (apiextensions-apiserver pkg/controller:
  * status, establish, apiapproval, finalizer). They derive their pending work from the caches.
  */
-import { mapEach, mapEntries } from "../kernel/index.ts";
+import { mapEntries } from "../kernel/index.ts";
 import type { ApiRequest } from "../machinery/api.ts";
 import { findCondition, withCondition } from "../machinery/conditions.ts";
 import { hasFinalizer, isDeleting, withoutFinalizer } from "../machinery/meta.ts";
@@ -74,10 +74,7 @@ function cleanup(turn: ServerTurn, definition: Definition): ApiRequest | null {
   }
   if (findCondition(status?.conditions, "Terminating")?.reason === "InstanceDeletionPending")
     return statusUpdate(withTerminating(true, "InstanceDeletionInProgress", "CustomResource deletion is in progress"));
-  let isAnyLeft = false;
-  mapEach(objects, "", null, (object) => {
-    isAnyLeft ||= !isDeleting(object);
-  });
+  const isAnyLeft = mapEntries(objects).some(([, object]) => !isDeleting(object));
   const everything = { namespace: "", labelSelector: "", fieldSelector: "", options: {} };
   return isAnyLeft ? { verb: "deletecollection", resource: metadata.name, ...everything } : null;
 }

@@ -9,7 +9,6 @@ import {
   type Step,
 } from "../kernel/index.ts";
 import { RESOURCES } from "../machinery/resources.ts";
-import type { StoreResponse } from "../store/types.ts";
 import { newRepair } from "./allocation/index.ts";
 import { bootstrapWhenDue } from "./bootstrap.ts";
 import { emptyCache } from "./cacher/cache.ts";
@@ -19,8 +18,7 @@ import { nextWatchDue, ping, stopWatch, watchesDue } from "./cacher/watches.ts";
 import { dueForDefinitions } from "./definitions.ts";
 import { note } from "./notes.ts";
 import { dueForPolicies } from "./policy-checks.ts";
-import { conversionAnswered } from "./rest/conversion-outcomes.ts";
-import { convertAnswer, storeAnswered } from "./rest/converted-answers.ts";
+import { conversionAnswered, convertAnswer, storeAnswered } from "./rest/converted-answers.ts";
 import { apiCall, apiWatch, beginFlight, flightsDue, reviewReceived } from "./rest/handler.ts";
 import {
   type CallOutcome,
@@ -89,9 +87,11 @@ export function step(rules: ApiRules, state: ApiServerState, input: Input<ApiSer
 
 function receive(turn: ServerTurn, from: ProcessId, message: ApiServerTypes["message"]): void {
   switch (message.kind) {
-    case "answer":
-      answered(turn, message.id, message.response);
+    case "answer": {
+      const call = callAnswered(turn, message.id, message.response);
+      if (call !== null) deliver(turn, call, message.response);
       return;
+    }
     case "watchResponse":
       if (streamResponse(turn, from, message)) takeStream(turn, message);
       return;
@@ -125,11 +125,6 @@ function receive(turn: ServerTurn, from: ProcessId, message: ApiServerTypes["mes
       // Messages for other kinds of processes.
       return;
   }
-}
-
-function answered(turn: ServerTurn, id: string, response: StoreResponse): void {
-  const call = callAnswered(turn, id, response);
-  if (call !== null) deliver(turn, call, response);
 }
 
 function deliver(turn: ServerTurn, call: StoreCall, response: CallOutcome): void {

@@ -2,6 +2,7 @@ import type { ApiRequest, ResourceName, Status, UserName } from "../machinery/ap
 import type { KubeObject, Time } from "../machinery/kinds/index.ts";
 import type { ResourceInfo } from "../machinery/resources.ts";
 import type { FieldType } from "../machinery/types/index.ts";
+import type { ObjectReader } from "./authorization/authorizer.ts";
 import type { ScalePaths } from "./kinds/custom/schema.ts";
 
 /** An error in a field of an object, in the API's words (apimachinery util/validation/field). */
@@ -97,10 +98,8 @@ export interface SubresourceStrategy {
 /**
  * The view of the cluster that admission plugins get. It reads from the server's cache, which may lag behind the store.
  */
-export interface AdmissionContext {
+export interface AdmissionContext extends ObjectReader {
   readonly user: UserName;
-  get(resource: ResourceName, namespace: string, name: string): KubeObject | null;
-  list(resource: ResourceName, namespace: string): readonly KubeObject[];
   /** Adds a warning to the client's response. Absent if no client waits for a response. */
   warn?(text: string): void;
 }

@@ -1,7 +1,7 @@
 /** Taints new nodes, and limits what kubelets may change. */
 import type { ApiRequest } from "../../machinery/api.ts";
 import { deepEqual } from "../../machinery/equality.ts";
-import type { KubeObject, Node, Pod } from "../../machinery/kinds/index.ts";
+import type { Node, Pod } from "../../machinery/kinds/index.ts";
 import { annotationOf } from "../../machinery/meta.ts";
 import { forbidden } from "../../machinery/status.ts";
 import { MIRROR_POD_ANNOTATION, NOT_READY_TAINT as NOT_READY } from "../../machinery/well-known.ts";
@@ -32,29 +32,14 @@ export const nodeRestriction: AdmissionPlugin = {
   validate(context, request, object, old) {
     const node = nodeOf(context.user);
     if (node === null || request.verb === "get" || request.verb === "list") return null;
-    const refusal = refusalFor(node, request, object, old);
-    const name = "name" in request ? request.name : "";
-    return refusal === null ? null : forbidden(request.resource, name || (object?.metadata?.name ?? ""), refusal);
+    const name = ("name" in request ? request.name : "") || (object?.metadata?.name ?? "");
+    let why: string | null = null;
+    if (request.resource === "pods") why = podRefusal(node, request, object as Pod | null, old as Pod | null);
+    if (request.resource === "nodes") why = nodeRefusal(node, name, request, object as Node | null, old as Node | null);
+    if (request.resource === "leases") why = leaseRefusal(node, name, request);
+    return why === null ? null : forbidden(request.resource, name, why);
   },
 };
-
-function refusalFor(
-  node: string,
-  request: ApiRequest,
-  object: KubeObject | null,
-  old: KubeObject | null,
-): string | null {
-  switch (request.resource) {
-    case "pods":
-      return podRefusal(node, request, object as Pod | null, old as Pod | null);
-    case "nodes":
-      return nodeRefusal(node, request, object as Node | null, old as Node | null);
-    case "leases":
-      return leaseRefusal(node, request, object);
-    default:
-      return null;
-  }
-}
 
 /**
  * Returns the reason why NodeRestriction rejects a pod request from the kubelet of `node`, or null. A kubelet may only
@@ -90,8 +75,7 @@ function isOn(pod: Pod | null, node: string): boolean {
  * Returns the reason why NodeRestriction rejects a Node request from the kubelet of `node`, or null. A kubelet may
  * change its own node, but not the taints of an existing one (admitNode).
  */
-function nodeRefusal(node: string, request: ApiRequest, object: Node | null, old: Node | null): string | null {
-  const name = "name" in request && request.name !== "" ? request.name : (object?.metadata.name ?? "");
+function nodeRefusal(node: string, name: string, request: ApiRequest, object: Node | null, old: Node | null) {
   if (name !== node) return `node "${node}" is not allowed to modify node "${name}"`;
   if (request.verb === "create" || object === null || old === null) return null;
   if (!deepEqual(object.spec?.taints ?? [], old.spec?.taints ?? []))
@@ -103,9 +87,8 @@ function nodeRefusal(node: string, request: ApiRequest, object: Node | null, old
  * Returns the reason why NodeRestriction rejects a Lease request from the kubelet of `node`, or null. A kubelet may
  * access only the lease in `kube-node-lease` that has its node's name (admitLease).
  */
-function leaseRefusal(node: string, request: ApiRequest, object: KubeObject | null): string | null {
+function leaseRefusal(node: string, name: string, request: ApiRequest): string | null {
   if (request.namespace !== "kube-node-lease")
     return 'can only access leases in the "kube-node-lease" system namespace';
-  const name = "name" in request && request.name !== "" ? request.name : (object?.metadata.name ?? "");
   return name === node ? null : "can only access node lease with the same name as the requesting node";
 }

@@ -5,6 +5,7 @@
 import type { ApiRequest, Status } from "../../machinery/api.ts";
 import { deepEqual } from "../../machinery/equality.ts";
 import type { KubeObject } from "../../machinery/kinds/index.ts";
+import { withoutMeta } from "../../machinery/meta.ts";
 import {
   CLUSTER_ROLE_BINDINGS,
   CLUSTER_ROLES,
@@ -80,12 +81,5 @@ function grantRefusal(
  * changes only its owner references and finalizers skips the escalation check (pkg/registry/rbac/helpers.go).
  */
 function withoutCollectorFields(object: KubeObject): KubeObject {
-  const {
-    ownerReferences: _,
-    finalizers: __,
-    managedFields: ___,
-    resourceVersion: ____,
-    ...metadata
-  } = object.metadata;
-  return { ...object, metadata };
+  return withoutMeta(object, "ownerReferences", "finalizers", "managedFields", "resourceVersion");
 }

@@ -8,6 +8,7 @@ import {
   UNREACHABLE_TAINT as UNREACHABLE,
 } from "../../machinery/well-known.ts";
 import type { AdmissionPlugin } from "../strategy.ts";
+import { isCreateOf } from "./creates.ts";
 
 const TOLERATION_SECONDS = 300;
 
@@ -44,8 +45,7 @@ function tolerationOf(key: string): Toleration {
 export const serviceAccount: AdmissionPlugin = {
   name: "ServiceAccount",
   admit(_context, request, object) {
-    if (request.verb !== "create" || request.resource !== "pods" || request.subresource !== "" || object === null)
-      return object;
+    if (!isCreateOf("pods", request) || object === null) return object;
     const pod = object as Pod;
     if (pod.spec?.serviceAccountName || annotationOf(pod, MIRROR_POD_ANNOTATION) !== null) return object;
     return { ...pod, spec: copyWith(pod.spec, { serviceAccountName: "default" }) } as Pod;

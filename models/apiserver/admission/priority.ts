@@ -23,8 +23,7 @@ export const priority: AdmissionPlugin = {
     return found === null || isPrioritised(pod, found) ? object : prioritised(pod, found);
   },
   validate(context, request, object) {
-    if (request.verb === "create" && request.resource === "pods" && request.subresource === "" && object !== null)
-      return podRefusal(context, object as Pod);
+    if (isCreateOf("pods", request) && object !== null) return podRefusal(context, object as Pod);
     if (request.resource === "priorityclasses" && object !== null)
       return classRefusal(context, object as PriorityClass);
     return null;

@@ -15,7 +15,6 @@ import {
   VOLUME_PROTECTION_FINALIZER,
 } from "../../machinery/well-known.ts";
 import type { AdmissionPlugin } from "../strategy.ts";
-import { isCreateOf } from "./creates.ts";
 
 /**
  * A claim without a storage class gets the default one (kubernetes
@@ -57,37 +56,33 @@ function isBefore(one: KubeObject, other: KubeObject): boolean {
   return age === otherAge ? one.metadata.name < other.metadata.name : age > otherAge;
 }
 
-const PROTECTION: Readonly<Record<string, string>> = {
-  persistentvolumeclaims: CLAIM_PROTECTION_FINALIZER,
-  persistentvolumes: VOLUME_PROTECTION_FINALIZER,
-};
+/** Builds a plugin that adds a finalizer to new objects. `finalizers` has the finalizer of each resource. */
+function protection(finalizers: Readonly<Record<string, string>>): AdmissionPlugin {
+  return {
+    name: "StorageObjectInUseProtection",
+    admit(_context, request, object) {
+      const finalizer = finalizers[request.resource];
+      if (request.verb !== "create" || finalizer === undefined || object === null) return object;
+      if (hasFinalizer(object, finalizer)) return object;
+      return withMeta(object, { finalizers: [...(object.metadata.finalizers ?? []), finalizer] });
+    },
+  };
+}
 
 /**
  * Adds a finalizer that protects claims and volumes while they are in use. A controller removes it (kubernetes
  * plugin/pkg/admission/storage/storageobjectinuseprotection/admission.go).
  */
-export const storageObjectInUseProtection: AdmissionPlugin = {
-  name: "StorageObjectInUseProtection",
-  admit(_context, request, object): KubeObject | null {
-    const finalizer = PROTECTION[request.resource];
-    if (request.verb !== "create" || finalizer === undefined || object === null) return object;
-    if (hasFinalizer(object, finalizer)) return object;
-    return withMeta(object, { finalizers: [...(object.metadata.finalizers ?? []), finalizer] });
-  },
-};
+export const storageObjectInUseProtection = protection({
+  persistentvolumeclaims: CLAIM_PROTECTION_FINALIZER,
+  persistentvolumes: VOLUME_PROTECTION_FINALIZER,
+});
 
 /**
  * The part of the StorageObjectInUseProtection plugin that adds a finalizer to VolumeAttributesClasses. It runs only
  * among the default plugins, because a smaller cluster lacks the controller that removes the finalizer.
  */
-export const attributesClassProtection: AdmissionPlugin = {
-  name: storageObjectInUseProtection.name,
-  admit(_context, request, object) {
-    if (!isCreateOf(ATTRIBUTES_CLASSES, request) || object === null) return object;
-    if (hasFinalizer(object, ATTRIBUTES_PROTECTION_FINALIZER)) return object;
-    return withMeta(object, { finalizers: [...(object.metadata.finalizers ?? []), ATTRIBUTES_PROTECTION_FINALIZER] });
-  },
-};
+export const attributesClassProtection = protection({ [ATTRIBUTES_CLASSES]: ATTRIBUTES_PROTECTION_FINALIZER });
 
 /** A claim can grow only if its class allows it (kubernetes plugin/pkg/admission/storage/persistentvolume/resize). */
 export const persistentVolumeClaimResize: AdmissionPlugin = {

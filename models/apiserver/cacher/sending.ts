@@ -106,8 +106,11 @@ export function eventsConverted(turn: ServerTurn, conversion: Converting, object
 /** Ends a watch whose objects cannot be converted. */
 export function failWatch(turn: ServerTurn, watchId: WatchId, status: Status): void {
   const watcher = mapGet(turn.state.watchers, watchId);
-  if (watcher === undefined) return;
-  turn.send(watcher.client, { kind: "apiWatchEnd", watchId, sequence: watcher.sequence, status });
+  if (watcher !== undefined) endWatch(turn, watcher, status);
+}
+
+export function endWatch(turn: ServerTurn, watcher: ApiWatcher, status: Status | null = null): void {
+  turn.send(watcher.client, { kind: "apiWatchEnd", watchId: watcher.watchId, sequence: watcher.sequence, status });
   unregister(turn, watcher);
 }
 

@@ -21,7 +21,7 @@ import { oldestVersion, ringPositionAfter } from "./cache.ts";
 import { beyondTrigger, eventFor, type Filter, filterOf, passes, triggerOf, watchEvent } from "./matching.ts";
 import { rangeInCache } from "./reading.ts";
 import { selectionError } from "./selection.ts";
-import { sendEvents, unregister } from "./sending.ts";
+import { endWatch, sendEvents, unregister } from "./sending.ts";
 
 const SECOND_US = 1_000_000;
 
@@ -38,7 +38,7 @@ export function openWatch(turn: ServerTurn, client: ProcessId, watchId: WatchId,
   if (mapGet(turn.state.watchers, watchId) !== undefined) return;
   const position = turn.positionOf(request.resource);
   const cache = turn.state.caches[position]!;
-  const refuse = (status: Status) => endOf(turn, client, watchId, 0, status);
+  const refuse = (status: Status) => turn.send(client, { kind: "apiWatchEnd", watchId, sequence: 0, status });
   const error = selectionError(request.resource, request, turn.definitionOf(request.resource));
   if (error !== null) {
     refuse(badRequest(error));
@@ -153,19 +153,10 @@ export function ping(turn: ServerTurn, client: ProcessId, watchId: WatchId): voi
   const watcher = mapGet(turn.state.watchers, watchId);
   if (watcher === undefined) {
     turn.note(note.watchUnknown);
-    endOf(turn, client, watchId, 0, null);
+    turn.send(client, { kind: "apiWatchEnd", watchId, sequence: 0, status: null });
     return;
   }
   turn.send(client, { kind: "apiPong", watchId, sequence: watcher.sequence });
-}
-
-function endOf(turn: ServerTurn, client: ProcessId, watchId: WatchId, sequence: number, status: Status | null): void {
-  turn.send(client, { kind: "apiWatchEnd", watchId, sequence, status });
-}
-
-function endWatch(turn: ServerTurn, watcher: ApiWatcher): void {
-  endOf(turn, watcher.client, watcher.watchId, watcher.sequence, null);
-  unregister(turn, watcher);
 }
 
 /** Ends all watches of a cache, because its objects are listed again (cacher.go, terminateAllWatchers). */

@@ -58,8 +58,7 @@ export function hostOf(turn: ServerTurn, flight: Flight, { object, old }: Change
     if (turn.definitionOf(resource) === undefined)
       return passed(libraries?.convert(resource, object, apiVersion) ?? object);
     // Parameters are of another resource than the request.
-    const outcome = converted(turn, { ...flight, request: { ...flight.request, resource } }, object, apiVersion);
-    return outcome.kind === "converted" ? passed(outcome.object) : outcome;
+    return converted(turn, { ...flight, request: { ...flight.request, resource } }, object, apiVersion);
   };
 
   const complete: Host["complete"] = (patched, before) => {

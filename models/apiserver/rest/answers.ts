@@ -46,9 +46,9 @@ export function createdStatus(): ApiResponse {
 }
 
 /**
- * Returns a failure status without a `reason`, which is how the registry's InterpretUpdateError reports an error that
- * is not an API error.
+ * Returns the status 500 without a `reason`, which is how the registry's InterpretUpdateError reports an error that is
+ * not an API error.
  */
-export function plainFailure(code: number, message: string): Status {
-  return failure("", code, message);
+export function plainFailure(message: string): Status {
+  return failure("", 500, message);
 }

@@ -8,7 +8,7 @@ import type { ServerTurn } from "../turn.ts";
 import type { Flight } from "../types.ts";
 import { refusal } from "./answers.ts";
 import { admissionRefusal, admit } from "./chain.ts";
-import type { Outcome } from "./outcome.ts";
+import { halted, type Outcome } from "./outcome.ts";
 import { reviewedAtOnce } from "./reviews.ts";
 
 /**
@@ -36,9 +36,9 @@ export function bindingOf(turn: ServerTurn, flight: Flight, existing: KubeObject
   const refused = admissionRefusal(turn, flight, binding, pod);
   if (refused !== null) return refusal(refused);
   const said = reviewedAtOnce(turn, flight, binding, null);
-  if (said.kind !== "passed") return said.kind === "ask" ? said : refusal(said.status);
+  if (said.kind !== "passed") return halted(said);
   turn.note(note.bound);
-  return { kind: "put", object: bound(turn, pod, said.object as Binding), thenRemove: false };
+  return { kind: "put", object: bound(turn, pod, said.value as Binding), thenRemove: false };
 }
 
 function errorOf({ metadata, spec }: Pod): string | null {

@@ -1,15 +1,18 @@
 /** Gives clients the objects of a custom resource in the version that they have asked for. */
-import { mapGet, type RequestId } from "../../kernel/index.ts";
-import type { ApiRequest, ApiResponse, Selection } from "../../machinery/api.ts";
+import { mapDelete, mapGet, type RequestId } from "../../kernel/index.ts";
+import type { ApiRequest, ApiResponse, ReviewOutcome, Selection, Status } from "../../machinery/api.ts";
+import { uidFrom } from "../../machinery/hash.ts";
 import type { KubeObject } from "../../machinery/kinds/index.ts";
 import { statusResponse } from "../../machinery/status.ts";
 import { isSelectedAfterConversion, needsConversionToSelect } from "../cacher/selection.ts";
+import { eventsConverted, failWatch } from "../cacher/sending.ts";
 import { definitionFor, skippedConversionWarnings, startConversion } from "../conversion-calls.ts";
 import type { Conversion } from "../conversions.ts";
-import { convertedAtOnce, fromStorage } from "../kinds/custom/conversion.ts";
+import { convertedAtOnce, convertedBy, fromStorage } from "../kinds/custom/conversion.ts";
 import type { CallOutcome } from "../storage/calls.ts";
 import type { ServerTurn } from "../turn.ts";
 import type { Flight } from "../types.ts";
+import { plainFailure } from "./answers.ts";
 import { flightAnswered } from "./handler.ts";
 import { scaleOf } from "./scale.ts";
 
@@ -31,27 +34,14 @@ export function convertAnswer(turn: ServerTurn, { client, id, request }: Flight,
   const apiVersion = request.apiVersion!;
   const skipped = skippedConversionWarnings(turn, definition, objects, apiVersion);
   const told = skipped.length === 0 ? response : { ...response, warnings: [...(response.warnings ?? []), ...skipped] };
-  const conversion: Answering = {
-    kind: "answer",
-    definition,
-    apiVersion,
-    objects,
-    client,
-    id,
-    request,
-    response: told,
-  };
-  const ready = convertedAtOnce(definition, objects, apiVersion);
-  const refused = ready === null ? startConversion(turn, conversion) : null;
-  if (ready !== null) answerConverted(turn, conversion, ready);
-  else if (refused !== null) turn.send(client, { kind: "apiAnswer", id, response: statusResponse(refused) });
+  convert(turn, { kind: "answer", definition, apiVersion, objects, client, id, request, response: told });
 }
 
 function isOfScale(request: ApiRequest): boolean {
   return "subresource" in request && request.subresource === "scale";
 }
 
-export function answerConverted(turn: ServerTurn, conversion: Answering, objects: readonly KubeObject[]): void {
+function answerConverted(turn: ServerTurn, conversion: Answering, objects: readonly KubeObject[]): void {
   const { definition, client, id, request, response } = conversion;
   const send = (answer: ApiResponse) => turn.send(client, { kind: "apiAnswer", id, response: answer });
   if (response.kind === "list") {
@@ -87,14 +77,10 @@ export function storeAnswered(turn: ServerTurn, id: RequestId, response: CallOut
   }
   const objects = response.kvs.map((kv) => fromStorage(definition, turn.decode(kv)));
   const apiVersion = flight!.request.apiVersion!;
-  const conversion: Collecting = { kind: "collection", definition, apiVersion, objects, id, response };
-  const ready = convertedAtOnce(definition, objects, apiVersion);
-  const refused = ready === null ? startConversion(turn, conversion) : null;
-  if (ready !== null) collectionConverted(turn, conversion, ready);
-  else if (refused !== null) turn.refuse(flight!, refused);
+  convert(turn, { kind: "collection", definition, apiVersion, objects, id, response });
 }
 
-export function collectionConverted(
+function collectionConverted(
   turn: ServerTurn,
   { definition, id, response }: Collecting,
   objects: readonly KubeObject[],
@@ -105,4 +91,43 @@ export function collectionConverted(
     isSelectedAfterConversion(definition, flight.request as Selection, objects[i]!),
   );
   flightAnswered(turn, id, { ...response, kvs });
+}
+
+/** Converts the objects at once if that needs no webhook, and otherwise calls the webhook. */
+function convert(turn: ServerTurn, conversion: Conversion): void {
+  const ready = convertedAtOnce(conversion.definition, conversion.objects, conversion.apiVersion);
+  const refused = ready === null ? startConversion(turn, conversion) : null;
+  if (ready !== null) conversionDone(turn, conversion, ready);
+  else if (refused !== null) conversionFailed(turn, conversion, refused);
+}
+
+/**
+ * Handles the outcome of a conversion webhook call for a response, a watch or a collection deletion. Returns false if
+ * `id` is not such a call.
+ */
+export function conversionAnswered(turn: ServerTurn, id: RequestId, outcome: ReviewOutcome): boolean {
+  const { conversions } = turn.state;
+  const conversion = conversions === undefined ? undefined : mapGet(conversions, id);
+  if (conversion === undefined) return false;
+  turn.state.conversions = mapDelete(conversions!, id);
+  const objects = convertedBy(conversion, uidFrom(id), outcome);
+  if (typeof objects === "string") conversionFailed(turn, conversion, plainFailure(objects));
+  else conversionDone(turn, conversion, objects);
+  return true;
+}
+
+function conversionDone(turn: ServerTurn, conversion: Conversion, objects: readonly KubeObject[]): void {
+  if (conversion.kind === "answer") answerConverted(turn, conversion, objects);
+  else if (conversion.kind === "events") eventsConverted(turn, conversion, objects);
+  else collectionConverted(turn, conversion, objects);
+}
+
+function conversionFailed(turn: ServerTurn, conversion: Conversion, status: Status): void {
+  if (conversion.kind === "events") failWatch(turn, conversion.watchId, status);
+  else if (conversion.kind === "answer")
+    turn.send(conversion.client, { kind: "apiAnswer", id: conversion.id, response: statusResponse(status) });
+  else {
+    const flight = turn.flight(conversion.id);
+    if (flight !== undefined) turn.refuse(flight, status);
+  }
 }

@@ -1,11 +1,12 @@
 import { mapGet } from "../../kernel/index.ts";
 import type { ApiResponse, CreateRequest, PatchRequest, Status, UpdateRequest } from "../../machinery/api.ts";
 import { nameSuffix } from "../../machinery/hash.ts";
-import type { Binding, KubeObject, ObjectMeta } from "../../machinery/kinds/index.ts";
-import { isDeleting, keyFor, keyOf, withMeta } from "../../machinery/meta.ts";
+import type { Binding, KubeObject, ObjectMeta, Service } from "../../machinery/kinds/index.ts";
+import { isDeleting, keyFor, keyOf, withMeta, withoutMeta } from "../../machinery/meta.ts";
 import { resourceNamed } from "../../machinery/resources.ts";
 import { alreadyExists, badRequest, methodNotAllowed, objectResponse } from "../../machinery/status.ts";
 import { timeOf } from "../../machinery/time.ts";
+import { planOfCreate } from "../allocation/index.ts";
 import { withAcceptedNames } from "../kinds/custom/names.ts";
 import { DEFINITIONS } from "../kinds/index.ts";
 import { pathSegment } from "../kinds/names.ts";
@@ -24,9 +25,9 @@ import { withDryAllocation } from "./dry-run.ts";
 import { startEviction } from "./eviction.ts";
 import { managed } from "./managing.ts";
 import { QUOTAS, quotasFor } from "./quota.ts";
-import { askWebhook, reviewed } from "./reviews.ts";
+import { haltRequest, reviewed } from "./reviews.ts";
 import { decodedObject, isSent, sizeRefusal, stamped, withSentErrors } from "./sent.ts";
-import { failed, neededBy, revert, take } from "./services.ts";
+import { failed, revert, take } from "./services.ts";
 import { inNamespace, isStatus, malformedVersion, warningsOf } from "./update.ts";
 import { toStorage } from "./versions.ts";
 import { attempt, beginWrite } from "./write.ts";
@@ -64,7 +65,7 @@ export function startCreate(turn: ServerTurn, flight: FlightDraft, request: Crea
   if (resource !== "pods" || subresource !== "binding") return refusal(methodNotAllowed(resource, "create"));
   if (object.metadata.name !== name) return refusal(badRequest("name in URL does not match name in Binding object"));
   const error = isSent(request) ? targetError(object as Binding) : null;
-  if (error !== null) return refusal(plainFailure(500, error));
+  if (error !== null) return refusal(plainFailure(error));
   return beginWrite(turn, flight, "pods", requestKey(resourceNamed("pods"), namespace, name));
 }
 
@@ -120,7 +121,7 @@ function creationError(request: CreateRequest): Status | null {
  * ErrResourceVersionSetOnCreate).
  */
 function versionSet(): Status {
-  return plainFailure(500, "resourceVersion should not be set on objects to be created");
+  return plainFailure("resourceVersion should not be set on objects to be created");
 }
 
 /**
@@ -150,9 +151,8 @@ export function createNow(turn: ServerTurn, flight: FlightDraft): Next | null {
   const owned = completed(turn, flight, strategy, placed);
   if (isStatus(owned)) return refusal(owned);
   const changed = reviewed(turn, flight, "mutating", "CREATE", admit(turn, flight, owned, null), null);
-  if (changed.kind === "ask") return askWebhook(turn, flight, changed.ask, { kind: "create" });
-  if (changed.kind === "refused") return refusal(changed.status);
-  const admitted = changed.object!;
+  if (changed.kind !== "passed") return haltRequest(turn, flight, changed, { kind: "create" });
+  const admitted = changed.value!;
   const fresh = withSystemFields(turn, flight, admitted);
   const ready = strategy.prepareForCreate(fresh.metadata.name === "" ? withGeneratedName(fresh, 0) : fresh);
   // A kind that counts no generations keeps the one that its client has sent.
@@ -165,20 +165,16 @@ export function createNow(turn: ServerTurn, flight: FlightDraft): Next | null {
   const refused = invalidity(turn, object, resource, errors) ?? admissionRefusal(turn, flight, object, null);
   if (refused !== null) return refusal(refused);
   const said = reviewed(turn, flight, "validating", "CREATE", object, null);
-  if (said.kind === "ask") return askWebhook(turn, flight, said.ask, { kind: "create" });
-  if (said.kind === "refused") return refusal(said.status);
+  if (said.kind !== "passed") return haltRequest(turn, flight, said, { kind: "create" });
   // Only the store looks at a client's version, and only if it is a number.
   if (request.instead === undefined && !request.dryRun && /^0*[1-9]\d*$/.test(given.metadata.resourceVersion ?? ""))
     return refusal(versionSet());
   const large = sizeRefusal(turn, flight, object);
   if (large !== null) return refusal(large);
   const stored = toStorage(turn, flight, object);
-  if (stored.kind === "ask") return askWebhook(turn, flight, stored.ask, { kind: "create" });
-  if (stored.kind === "refused") return refusal(stored.status);
+  if (stored.kind !== "passed") return haltRequest(turn, flight, stored, { kind: "create" });
   const quotas = quotasFor(turn, flight, object);
-  return quotas.length > 0
-    ? chargeNext(turn, flight, stored.object, quotas)
-    : createCharged(turn, flight, stored.object);
+  return quotas.length > 0 ? chargeNext(turn, flight, stored.value, quotas) : createCharged(turn, flight, stored.value);
 }
 
 /** Returns a new object with its defaults and its `managedFields`, or an error status if it cannot be decoded. */
@@ -207,7 +203,7 @@ export function chargeNext(
  */
 export function createCharged(turn: ServerTurn, flight: FlightDraft, object: KubeObject): Next | null {
   const { resource, dryRun } = flight.request as CreateRequest;
-  const needed = resource === "services" && !dryRun ? neededBy(object) : [];
+  const needed = resource === "services" && !dryRun ? planOfCreate(object as Service).before : [];
   if (needed.length > 0) return take(turn, flight, object, needed, { kind: "create" });
   return tryCreate(turn, flight, object, 0, null);
 }
@@ -221,15 +217,7 @@ const SYSTEM_FIELDS = ["deletionTimestamp", "deletionGracePeriodSeconds", "resou
 
 function withoutSystemFields(object: KubeObject): KubeObject {
   if (!SYSTEM_FIELDS.some((name) => name in object.metadata)) return object;
-  const {
-    deletionTimestamp: _,
-    deletionGracePeriodSeconds: __,
-    resourceVersion: ___,
-    generation: ____,
-    selfLink: _____,
-    ...metadata
-  } = object.metadata as ObjectMeta & { readonly selfLink?: string };
-  return { ...object, metadata };
+  return withoutMeta(object, ...(SYSTEM_FIELDS as Exclude<keyof ObjectMeta, "name">[]));
 }
 
 /** Makes a name from `generateName` (apiserver storage/names, SimpleNameGenerator). */

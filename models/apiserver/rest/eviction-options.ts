@@ -23,7 +23,7 @@ export function evictionError(request: CreateRequest): Status | null {
   }
   const inBody = dryRunIn(request).join(" ");
   if (!request.dryRun || inBody === "" || inBody === "All") return null;
-  return plainFailure(500, `Non-matching dry-run options in request and content: [All] and [${inBody}]`);
+  return plainFailure(`Non-matching dry-run options in request and content: [All] and [${inBody}]`);
 }
 
 /**

@@ -20,7 +20,7 @@ import { admissionRefusal } from "./chain.ts";
 import { preconditionFailure } from "./deletion.ts";
 import { TRIES_MAX, unprocessed } from "./disruption.ts";
 import { deleteOptionsError, evictionError, isDryEviction } from "./eviction-options.ts";
-import { askWebhook, reviewedAtOnce } from "./reviews.ts";
+import { haltRequest, reviewedAtOnce } from "./reviews.ts";
 import { isSent } from "./sent.ts";
 import { attempt, beginWrite } from "./write.ts";
 
@@ -38,9 +38,8 @@ export function startEviction(turn: ServerTurn, flight: FlightDraft, request: Cr
   const refused = admissionRefusal(turn, flight, request.object, null);
   if (refused !== null) return refusal(refused);
   const said = reviewedAtOnce(turn, flight, request.object, null);
-  if (said.kind === "ask") return askWebhook(turn, flight, said.ask, { kind: "create" });
-  if (said.kind === "refused") return refusal(said.status);
-  flight.request = { ...(flight.request as CreateRequest), object: said.object! };
+  if (said.kind !== "passed") return haltRequest(turn, flight, said, { kind: "create" });
+  flight.request = { ...(flight.request as CreateRequest), object: said.value! };
   return readPod(turn, flight);
 }
 
@@ -107,7 +106,7 @@ export function evictionBudgetsRead(
   if (budgets.length > 1) {
     turn.note(note.evictionTooManyBudgets);
     const message = "This pod has more than one PodDisruptionBudget, which the eviction subresource does not support.";
-    return refusal(plainFailure(500, message));
+    return refusal(plainFailure(message));
   }
   const [budget] = budgets;
   if (budget === undefined) {

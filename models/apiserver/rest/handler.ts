@@ -35,7 +35,6 @@ import { filterRefusal } from "./filters.ts";
 import { impersonationRefusal } from "./impersonation.ts";
 import { lookedUp, lookUp } from "./lookups.ts";
 import { getAnswered, pageAnswered } from "./read.ts";
-import { reviewAnswered } from "./reviews.ts";
 import { givingAnswered, takingAnswered } from "./services.ts";
 import { revisionAnswered, startGet, startList } from "./start-read.ts";
 import { attempt, beginWrite, putService, readAnswered, retryService, writeAnswered } from "./write.ts";
@@ -153,11 +152,12 @@ function answered(turn: ServerTurn, flight: FlightDraft, response: CallOutcome):
   }
 }
 
-/** Continues the request that waits for a webhook, now that the call has an outcome. */
+/** Records the outcome of a webhook call, and continues its request if that still waits for it. */
 export function reviewReceived(turn: ServerTurn, { flight: id, id: review, outcome }: Reviewed): void {
-  const waiting = reviewAnswered(turn, id, review, outcome);
-  if (waiting === null) return;
-  const { flight, after } = waiting;
+  const flight = turn.flight(id);
+  if (flight?.stage.kind !== "review" || flight.stage.id !== review) return;
+  const { key, after } = flight.stage;
+  flight.reviews = [...(flight.reviews ?? []), { key, outcome }];
   if (after.kind === "write")
     proceed(turn, flight, attempt(turn, flight, after.write, after.existing, after.fromCache));
   else proceed(turn, flight, hasOwnKind(flight.request) ? begin(turn, flight) : createNow(turn, flight));

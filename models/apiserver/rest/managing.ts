@@ -21,6 +21,7 @@ import { note } from "../notes.ts";
 import type { Strategy } from "../strategy.ts";
 import type { ServerTurn } from "../turn.ts";
 import type { Flight } from "../types.ts";
+import { plainFailure } from "./answers.ts";
 
 /**
  * The fields that field management ignores in a write to the main resource, because such a write cannot change them:
@@ -109,7 +110,7 @@ export function appliedTo(
   if (twice !== null) {
     const { apiVersion, kind, metadata } = config;
     const place = `${metadata.namespace ?? ""}/${metadata.name}; ${apiVersion}, Kind=${kind}`;
-    return failure("", 500, `failed to create typed patch object (${place}): ${twice}`);
+    return plainFailure(`failed to create typed patch object (${place}): ${twice}`);
   }
   const result = applied(operationOf(turn, flight, strategy, config), existing, config, force);
   if (result.kind === "applied") return result.object;

@@ -1,6 +1,7 @@
 import type { ApiResponse } from "../../machinery/api.ts";
 import type { KubeObject } from "../../machinery/kinds/index.ts";
-import type { Asking } from "../admission/dynamic/types.ts";
+import type { Asking, Halt } from "../admission/dynamic/types.ts";
+import { refusal } from "./answers.ts";
 
 /** The effect of a request on an object, decided from the object's current state. */
 export type Outcome =
@@ -14,3 +15,8 @@ export type Outcome =
   | { readonly kind: "ask"; readonly ask: Asking }
   /** Nothing is written: the request is refused, or the object is already as it should be. */
   | { readonly kind: "answer"; readonly response: ApiResponse };
+
+/** The outcome of a request that admission or a conversion has stopped. */
+export function halted(halt: Halt): Outcome {
+  return halt.kind === "ask" ? halt : refusal(halt.status);
+}

@@ -1,10 +1,3 @@
-/**
- * Runs admission policies and calls admission webhooks during a request. When a handler needs a webhook response that
- * has not arrived, it returns the call to make. Once the response arrives, the handler runs again from the start and
- * finds it.
- */
-import { mapGet } from "../../kernel/index.ts";
-import type { ReviewOutcome } from "../../machinery/api.ts";
 import { deepEqual } from "../../machinery/equality.ts";
 import type { KubeObject, Scale } from "../../machinery/kinds/index.ts";
 import { mutateByPolicies } from "../admission/dynamic/mutating-policies.ts";
@@ -12,7 +5,6 @@ import { paramRefusal } from "../admission/dynamic/param-access.ts";
 import { Reinvocation } from "../admission/dynamic/reinvocation.ts";
 import { hasOwnKind } from "../admission/dynamic/request.ts";
 import {
-  type Asking,
   type Change,
   type Halt,
   type Host,
@@ -23,23 +15,20 @@ import {
   PLUGINS,
   passed,
   REGISTERED,
+  refused,
 } from "../admission/dynamic/types.ts";
 import { validateByPolicies } from "../admission/dynamic/validating-policies.ts";
 import { askWebhooks } from "../admission/webhooks.ts";
 import { note } from "../notes.ts";
 import type { FlightDraft, ServerTurn } from "../turn.ts";
-import type { Flight, Review, Reviewing } from "../types.ts";
+import type { Flight, Next, Reviewing } from "../types.ts";
 import { hostOf } from "./admission-host.ts";
 import { refusal } from "./answers.ts";
 import { admit, contextOf } from "./chain.ts";
-import type { Outcome as ObjectOutcome } from "./outcome.ts";
+import { halted, type Outcome as ObjectOutcome } from "./outcome.ts";
 import { scaled, scaleOf } from "./scale.ts";
 
-export type { Asking };
-
-/** The result of running the policies and webhooks of one admission phase on a change. */
-export type Reviewed = { readonly kind: "passed"; readonly object: KubeObject | null } | Halt;
-
+/** Runs the policies and webhooks of one admission phase on a change, and returns the resulting object. */
 export function reviewed(
   turn: ServerTurn,
   flight: Flight,
@@ -47,18 +36,18 @@ export function reviewed(
   operation: Operation,
   object: KubeObject | null,
   old: KubeObject | null,
-): Reviewed {
+): Outcome<KubeObject | null> {
   const { request } = flight;
   // No hook can get in the way of its own removal (webhook/predicates/rules, IsExemptAdmissionConfigurationResource).
   if (isRegistration(request.resource)) {
     const isChecked = phase === "validating" && turn.state.config.disableAdmissionPlugins !== undefined;
     const status = isChecked ? paramRefusal(contextOf(turn, flight), { operation, request, object, old }) : null;
-    return status === null ? { kind: "passed", object } : { kind: "refused", status };
+    return status === null ? passed(object) : refused(status);
   }
-  if (!runs(turn, phase, "policies") && !runs(turn, phase, "webhooks")) return { kind: "passed", object };
+  if (!runs(turn, phase, "policies") && !runs(turn, phase, "webhooks")) return passed(object);
   // A real cluster creates its own namespaces and priority classes before any hook exists, but a simulated one may not.
   if (flight.client === "" && (request.resource === "namespaces" || request.resource === "priorityclasses"))
-    return { kind: "passed", object };
+    return passed(object);
   const isScale = "subresource" in request && request.subresource === "scale";
   const paths = isScale ? turn.strategyFor(request.resource, old!).scale : null;
   const shown = (one: KubeObject | null) => (isScale ? scaleOf(one!, paths) : one);
@@ -66,8 +55,8 @@ export function reviewed(
   const host = hostOf(turn, flight, change);
   const outcome = phase === "mutating" ? mutated(turn, flight, host, change) : validated(turn, host, change);
   if (outcome.kind !== "passed") return outcome;
-  if (outcome.value === change.object) return { kind: "passed", object };
-  return { kind: "passed", object: isScale ? scaled(object!, outcome.value as Scale, paths) : outcome.value };
+  if (outcome.value === change.object) return passed(object);
+  return isScale ? passed(scaled(object!, outcome.value as Scale, paths)) : outcome;
 }
 
 /**
@@ -79,10 +68,10 @@ export function reviewedAtOnce(
   flight: Flight,
   object: KubeObject | null,
   old: KubeObject | null,
-): Reviewed {
+): Outcome<KubeObject | null> {
   const operation = object === null ? "DELETE" : "CREATE";
   const changed = reviewed(turn, flight, "mutating", operation, object, old);
-  return changed.kind === "passed" ? reviewed(turn, flight, "validating", operation, changed.object, old) : changed;
+  return changed.kind === "passed" ? reviewed(turn, flight, "validating", operation, changed.value, old) : changed;
 }
 
 /**
@@ -92,7 +81,7 @@ export function reviewedAtOnce(
 export function deletionHalt(turn: ServerTurn, flight: Flight, existing: KubeObject | null): ObjectOutcome | null {
   if (existing === null || flight.request.verb === "create") return null;
   const said = reviewedAtOnce(turn, flight, null, existing);
-  return said.kind === "passed" ? null : said.kind === "ask" ? said : refusal(said.status);
+  return said.kind === "passed" ? null : halted(said);
 }
 
 /**
@@ -151,36 +140,17 @@ function mutated(turn: ServerTurn, flight: Flight, host: Host, change: Change): 
   return round(admitted);
 }
 
-/** Calls a webhook, and makes the request wait for the response. `after` says where the request continues. */
-export function askWebhook(
-  turn: ServerTurn,
-  flight: FlightDraft,
-  { key, call, review }: Asking,
-  after: Reviewing["after"],
-): null {
+/**
+ * Ends a request that admission has rejected, or calls a webhook and makes the request wait for the response. `after`
+ * says where the request then continues.
+ */
+export function haltRequest(turn: ServerTurn, flight: FlightDraft, halt: Halt, after: Reviewing["after"]): Next | null {
+  if (halt.kind === "refused") return refusal(halt.status);
+  const { key, call, review } = halt.ask;
   turn.note(note.webhookCalled);
   const id = turn.newId();
   flight.stage = { kind: "review", id, key, after };
   turn.keep(flight);
   turn.send(turn.state.config.webhooks!, { kind: "apiReview", id, flight: flight.id, call, review: review(id) });
   return null;
-}
-
-/**
- * Records a webhook's response, and returns the request that waits for it and where that request continues. Returns
- * null if no request waits for it any more.
- */
-export function reviewAnswered(
-  turn: ServerTurn,
-  flightId: string,
-  id: string,
-  outcome: ReviewOutcome,
-): { readonly flight: FlightDraft; readonly after: Reviewing["after"] } | null {
-  if (mapGet(turn.state.flights, flightId) === undefined) return null;
-  const flight = turn.flight(flightId)!;
-  const { stage } = flight;
-  if (stage.kind !== "review" || stage.id !== id) return null;
-  const review: Review = { key: stage.key, outcome };
-  flight.reviews = [...(flight.reviews ?? []), review];
-  return { flight, after: stage.after };
 }

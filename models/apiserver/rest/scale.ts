@@ -10,6 +10,7 @@ import type {
 import { valueAt } from "../../machinery/meta.ts";
 import { formatSelector, selectorOfOwner } from "../../machinery/selectors.ts";
 import type { ScalePaths } from "../kinds/custom/schema.ts";
+import { withoutVersion } from "../storage/codec.ts";
 
 type Scalable = Deployment | ReplicaSet | ReplicationController | StatefulSet;
 
@@ -74,15 +75,10 @@ export function scaled(object: KubeObject, scale: Scale, paths: ScalePaths | nul
   const workload = object as Scalable;
   const { resourceVersion } = scale.metadata;
   const metadata =
-    resourceVersion === undefined ? withoutVersionOf(workload) : { ...workload.metadata, resourceVersion };
+    resourceVersion === undefined ? withoutVersion(workload).metadata : { ...workload.metadata, resourceVersion };
   if (paths !== null) {
     const path = paths.specReplicasPath.split(".").slice(1);
     return { ...(withValueAt(object, path, scale.spec.replicas) as KubeObject), metadata };
   }
   return { ...workload, metadata, spec: { ...workload.spec, replicas: scale.spec.replicas } } as Scalable;
-}
-
-function withoutVersionOf({ metadata }: KubeObject): KubeObject["metadata"] {
-  const { resourceVersion: _, ...rest } = metadata;
-  return rest;
 }

@@ -6,7 +6,7 @@
 import { copyWith } from "../../kernel/index.ts";
 import type { ApiRequest, Status } from "../../machinery/api.ts";
 import type { Json, KubeObject, ObjectMeta } from "../../machinery/kinds/index.ts";
-import { badRequest, failure, invalid } from "../../machinery/status.ts";
+import { badRequest, invalid } from "../../machinery/status.ts";
 import { timeOf } from "../../machinery/time.ts";
 import { structOfKind } from "../../machinery/types/index.ts";
 import { pruned } from "../kinds/custom/complete.ts";
@@ -19,6 +19,7 @@ import type { FieldError, Strategy } from "../strategy.ts";
 import type { ServerTurn } from "../turn.ts";
 import type { Flight } from "../types.ts";
 import { warn } from "../warnings.ts";
+import { plainFailure } from "./answers.ts";
 import { managed } from "./managing.ts";
 
 /** Whether the request has come over http. */
@@ -93,7 +94,7 @@ export function undecodable(request: ApiRequest, object: KubeObject, error: stri
     return badRequest(`${kind} in version "${apiVersion.split("/").at(-1)}" cannot be handled as a ${kind}: ${error}`);
   if (request.type === "apply") {
     const place = `${metadata.namespace ?? ""}/${metadata.name}; ${apiVersion}, Kind=${kind}`;
-    return failure("", 500, `failed to convert new object (${place}) to proper version: ${error}`);
+    return plainFailure(`failed to convert new object (${place}) to proper version: ${error}`);
   }
   const message = `Invalid value: ${JSON.stringify(JSON.stringify(object))}: ${error}`;
   return invalid("", "", "", [{ field: "patch", reason: "FieldValueInvalid", message }]);
@@ -215,5 +216,5 @@ export function sizeRefusal(turn: ServerTurn, { request }: Flight, object: KubeO
   const bytes = turn.encode({ ...object, metadata }).length;
   if (bytes <= STORED_BYTES_MAX) return null;
   const exhausted = `rpc error: code = ResourceExhausted desc = trying to send message larger than max (${bytes} vs. ${SENT_BYTES_MAX})`;
-  return failure("", 500, bytes > SENT_BYTES_MAX ? exhausted : "etcdserver: request is too large");
+  return plainFailure(bytes > SENT_BYTES_MAX ? exhausted : "etcdserver: request is too large");
 }

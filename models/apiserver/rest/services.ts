@@ -5,16 +5,7 @@
 import { mapEntries } from "../../kernel/index.ts";
 import type { KubeObject, Service } from "../../machinery/kinds/index.ts";
 import { OUTCOME_UNKNOWN } from "../../store/types.ts";
-import {
-  type JobStep,
-  planOfCreate,
-  planOfDelete,
-  planOfUpdate,
-  type RangeChange,
-  rangesOf,
-  startJob,
-  stepJob,
-} from "../allocation/index.ts";
+import { type JobStep, planOfDelete, type RangeChange, rangesOf, startJob, stepJob } from "../allocation/index.ts";
 import { note } from "../notes.ts";
 import { askStore, type CallOutcome } from "../storage/calls.ts";
 import { answerOf } from "../storage/repairs.ts";
@@ -28,21 +19,6 @@ type Giving = Extract<Stage, { readonly kind: "give" }>;
 type Writing = Extract<Stage, { readonly kind: "write" }>;
 
 const NOTHING: readonly RangeChange[] = [];
-
-/**
- * Returns the address and port allocations that a new service needs before it is created (alloc.go, allocateCreate).
- */
-export function neededBy(service: KubeObject): readonly RangeChange[] {
-  return planOfCreate(service as Service).before;
-}
-
-/**
- * Returns the addresses and ports that an update of a service allocates before the write, and releases after it
- * (alloc.go, allocateUpdate).
- */
-export function planOf(service: KubeObject, existing: KubeObject): ReturnType<typeof planOfUpdate> {
-  return planOfUpdate(service as Service, existing as Service);
-}
 
 /**
  * Starts allocating the cluster IP and node ports that a service needs, with a separate store update for each of the

@@ -2,7 +2,7 @@ import { copyWith, isObject } from "../../kernel/index.ts";
 import type { ApiResponse, PatchRequest, Status, UpdateRequest } from "../../machinery/api.ts";
 import { jsonPatch } from "../../machinery/json-patch.ts";
 import type { Json, KubeObject, Namespace, Scale } from "../../machinery/kinds/index.ts";
-import { withMeta } from "../../machinery/meta.ts";
+import { withMeta, withoutMeta } from "../../machinery/meta.ts";
 import { mergePatch, strategicMergePatch } from "../../machinery/patch.ts";
 import { resourceNamed } from "../../machinery/resources.ts";
 import {
@@ -21,10 +21,10 @@ import { note } from "../notes.ts";
 import type { FieldError, Strategy } from "../strategy.ts";
 import type { ServerTurn } from "../turn.ts";
 import type { Flight } from "../types.ts";
-import { createdStatus, refusal } from "./answers.ts";
+import { createdStatus, plainFailure, refusal } from "./answers.ts";
 import { admissionRefusal, admit, invalidity } from "./chain.ts";
 import { appliedTo, managed } from "./managing.ts";
-import type { Outcome } from "./outcome.ts";
+import { halted, type Outcome } from "./outcome.ts";
 import { reviewed } from "./reviews.ts";
 import { scaled, scaleOf } from "./scale.ts";
 import {
@@ -72,9 +72,8 @@ export function updateOf(turn: ServerTurn, flight: Flight, request: Updating, ex
   const misnamed = nameError(request, given);
   if (misnamed !== null) return refusal(misnamed);
   const changed = reviewed(turn, flight, "mutating", "UPDATE", admit(turn, flight, given, existing), existing);
-  if (changed.kind === "ask") return changed;
-  if (changed.kind === "refused") return refusal(changed.status);
-  const admitted = changed.object!;
+  if (changed.kind !== "passed") return halted(changed);
+  const admitted = changed.value!;
   const stale = versionConflictOf(turn, request, strategy, admitted, existing);
   if (stale !== null) return refusal(stale);
   const ready = prepared(request, strategy, admitted, existing);
@@ -86,8 +85,7 @@ export function updateOf(turn: ServerTurn, flight: Flight, request: Updating, ex
   const refused = admissionRefusal(turn, flight, object, existing);
   if (refused !== null) return refusal(refused);
   const said = reviewed(turn, flight, "validating", "UPDATE", object, existing);
-  if (said.kind === "ask") return said;
-  if (said.kind === "refused") return refusal(said.status);
+  if (said.kind !== "passed") return halted(said);
   if (isRemovedByUpdate(object, existing)) {
     turn.note(note.deletedByUpdate);
     return { kind: "remove", object };
@@ -216,9 +214,7 @@ function askedFor(request: Updating, existing: KubeObject, { scale, type }: Stra
  */
 export function inNamespace(object: KubeObject, namespace: string | undefined): KubeObject {
   if (namespace !== undefined) return object.metadata.namespace ? object : withMeta(object, { namespace });
-  if (object.metadata.namespace === undefined) return object;
-  const { namespace: _, ...metadata } = object.metadata;
-  return { ...object, metadata };
+  return object.metadata.namespace === undefined ? object : withoutMeta(object, "namespace");
 }
 
 /**
@@ -287,7 +283,7 @@ function versionConflictOf(
 }
 
 export function malformedVersion(version: string): Status {
-  return failure("", 500, `strconv.ParseUint: parsing ${JSON.stringify(version)}: invalid syntax`);
+  return plainFailure(`strconv.ParseUint: parsing ${JSON.stringify(version)}: invalid syntax`);
 }
 
 /**

@@ -3,8 +3,7 @@ import { hasWebhook } from "../kinds/custom/conversion.ts";
 import type { ServerTurn } from "../turn.ts";
 import type { Flight } from "../types.ts";
 import { warn } from "../warnings.ts";
-import { refusal } from "./answers.ts";
-import type { Outcome } from "./outcome.ts";
+import { halted, type Outcome } from "./outcome.ts";
 import { toRequested, toStorage } from "./versions.ts";
 
 type Rule = (turn: ServerTurn, flight: Flight, existing: KubeObject | null) => Outcome;
@@ -13,17 +12,16 @@ type Rule = (turn: ServerTurn, flight: Flight, existing: KubeObject | null) => O
 export function versionedOutcome(turn: ServerTurn, flight: Flight, existing: KubeObject | null, rule: Rule): Outcome {
   if (flight.request.apiVersion === undefined || existing === null) return rule(turn, flight, existing);
   const seen = toRequested(turn, flight, existing);
-  if (seen.kind !== "converted") return seen.kind === "ask" ? seen : refusal(seen.status);
+  if (seen.kind !== "passed") return halted(seen);
   if (appliesAcrossVersions(turn, flight, existing))
     warn(
       flight,
       "seatrial: the fields that others manage in another version are not converted, so conflicts with them may be missed",
     );
-  const outcome = rule(turn, flight, seen.object);
+  const outcome = rule(turn, flight, seen.value);
   if (outcome.kind !== "put") return outcome;
   const stored = toStorage(turn, flight, outcome.object);
-  if (stored.kind !== "converted") return stored.kind === "ask" ? stored : refusal(stored.status);
-  return { ...outcome, object: stored.object };
+  return stored.kind === "passed" ? { ...outcome, object: stored.value } : halted(stored);
 }
 
 function appliesAcrossVersions(turn: ServerTurn, { request }: Flight, { metadata }: KubeObject): boolean {

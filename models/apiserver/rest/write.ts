@@ -6,10 +6,11 @@
 
 import { assert, mapGet, unreachable } from "../../kernel/index.ts";
 import type { ApiResponse, DeleteRequest, ResourceName } from "../../machinery/api.ts";
-import { deepEqual } from "../../machinery/equality.ts";
-import type { KubeObject } from "../../machinery/kinds/index.ts";
+import type { KubeObject, Service } from "../../machinery/kinds/index.ts";
 import { revisionOf, splitKey } from "../../machinery/meta.ts";
 import { objectResponse } from "../../machinery/status.ts";
+import { planOfUpdate } from "../allocation/index.ts";
+import { sameFields } from "../kinds/base.ts";
 import { note } from "../notes.ts";
 import { askStore, type CallOutcome } from "../storage/calls.ts";
 import { atRevision } from "../storage/codec.ts";
@@ -24,9 +25,9 @@ import { checkAndDecrement, markEvicted } from "./disruption.ts";
 import { withDryAllocation } from "./dry-run.ts";
 import type { Outcome } from "./outcome.ts";
 import { chargedQuota } from "./quota.ts";
-import { askWebhook, deletionHalt } from "./reviews.ts";
+import { deletionHalt, haltRequest } from "./reviews.ts";
 import { getsRemoved, isSent } from "./sent.ts";
-import { failed, giveBack, planOf, releasedBy, revert, take } from "./services.ts";
+import { failed, giveBack, releasedBy, revert, take } from "./services.ts";
 import { answerOfUpdate, updateOf } from "./update.ts";
 import { versionedOutcome } from "./versioned-outcome.ts";
 
@@ -84,8 +85,7 @@ export function attempt(
     if (!fromCache) turn.note(note.unchanged);
     outcome = answer(answerOfPut(turn, flight, change, existing));
   }
-  if (outcome.kind === "ask")
-    return askWebhook(turn, flight, outcome.ask, { kind: "write", write, existing, fromCache });
+  if (outcome.kind === "ask") return haltRequest(turn, flight, outcome, { kind: "write", write, existing, fromCache });
   if (outcome.kind === "create") return { kind: "createInstead", object: outcome.object };
   if (outcome.kind === "answer") {
     if (!fromCache) return withoutWrite(change, outcome.response);
@@ -150,7 +150,7 @@ function updateService(
   existing: KubeObject,
   fromCache: boolean,
 ): Next | null {
-  const { before, after } = planOf(service, existing);
+  const { before, after } = planOfUpdate(service as Service, existing as Service);
   if (before.length === 0) return putService(turn, flight, write.key, service, existing, { taken: [], after });
   if (fromCache) return readFirst(turn, flight, write);
   return take(turn, flight, service, before, { kind: "update", key: write.key, existing, after });
@@ -185,18 +185,6 @@ export function retryService(
  */
 function changesNothing(object: KubeObject, existing: KubeObject): boolean {
   return sameFields(object, existing, "metadata") && sameFields(object.metadata, existing.metadata, "resourceVersion");
-}
-
-/** Compares two objects like {@link deepEqual}, but ignores the field `except`. */
-function sameFields(one: object, two: object, except: string): boolean {
-  let more = 0;
-  for (const key in one) {
-    if (key === except) continue;
-    more++;
-    if (!Object.hasOwn(two, key) || !deepEqual(one[key as keyof object], two[key as keyof object])) return false;
-  }
-  for (const key in two) if (key !== except) more--;
-  return more === 0;
 }
 
 function isDryRun({ request }: Flight): boolean {

@@ -18,7 +18,12 @@ export function getKey(key: Key): RangeRequest {
  * Builds a request that reads a range of keys. A `revision` of 0 means the current revision, and a `limit` of 0 means
  * no limit.
  */
-export function readRange({ key, rangeEnd }: KeyRange, revision: Revision, limit: number): RangeRequest {
+export function readRange(
+  { key, rangeEnd }: KeyRange,
+  revision: Revision,
+  limit: number,
+  keysOnly = false,
+): RangeRequest {
   return {
     kind: "range",
     key,
@@ -26,23 +31,14 @@ export function readRange({ key, rangeEnd }: KeyRange, revision: Revision, limit
     limit,
     revision,
     serializable: false,
-    keysOnly: false,
+    keysOnly,
     countOnly: false,
   };
 }
 
 /** Asks for the current revision of the store (etcd3/store.go, GetCurrentResourceVersion). */
-export function currentRevision({ key, rangeEnd }: KeyRange): RangeRequest {
-  return {
-    kind: "range",
-    key,
-    rangeEnd,
-    limit: 1,
-    revision: 0,
-    serializable: false,
-    keysOnly: true,
-    countOnly: false,
-  };
+export function currentRevision(range: KeyRange): RangeRequest {
+  return readRange(range, 0, 1, true);
 }
 
 function put(key: Key, value: string): PutRequest {
