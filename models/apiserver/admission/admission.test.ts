@@ -125,6 +125,7 @@ describe("pods", () => {
     expect((create(admin(), withClass("system-node-critical")) as Pod).spec.priority).toBe(2_000_001_000);
     expect((create(admin(), withClass("system-cluster-critical")) as Pod).spec.priority).toBe(2_000_000_000);
     expect(create(admin(), withClass("none"))).toBe('pods "a" is forbidden: no PriorityClass with name none was found');
+    expect(create(admin(), withClass("constructor"))).toMatch("no PriorityClass with name constructor");
     expect(create(admin(high), withClass("high", { priority: 7 }))).toBe(
       'pods "a" is forbidden: the integer value of priority (7) must not be provided in pod spec; priority admission controller computed 1000 from the given PriorityClass name',
     );

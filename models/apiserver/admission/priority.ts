@@ -1,5 +1,6 @@
 import { copyWith } from "../../kernel/index.ts";
 import type { KubeObject, Pod, PriorityClass } from "../../machinery/kinds/index.ts";
+import { ownField } from "../../machinery/meta.ts";
 import { forbidden } from "../../machinery/status.ts";
 import { SYSTEM_PRIORITY_CLASSES } from "../kinds/index.ts";
 import type { AdmissionContext, AdmissionPlugin } from "../strategy.ts";
@@ -55,7 +56,7 @@ function priorityOf(context: AdmissionContext, pod: Pod): Priority | null {
   if (name === "") return defaultPriority(context);
   const named = context.get("priorityclasses", "", name) as PriorityClass | null;
   if (named !== null) return ofClass(named);
-  const value = SYSTEM_PRIORITY_CLASSES[name];
+  const value = ownField(SYSTEM_PRIORITY_CLASSES, name);
   return value === undefined ? null : { className: name, value, preemptionPolicy: "PreemptLowerPriority" };
 }
 

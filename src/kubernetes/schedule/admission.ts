@@ -7,7 +7,7 @@ import type {
   PriorityClass,
   StorageClass,
 } from "../../../models/machinery/kinds/index.ts";
-import { annotationOf } from "../../../models/machinery/meta.ts";
+import { annotationOf, ownField } from "../../../models/machinery/meta.ts";
 import { BETA_STORAGE_CLASS_ANNOTATION } from "../../../models/machinery/well-known.ts";
 
 /**
@@ -40,7 +40,7 @@ function withPriority(pod: Pod, classes: readonly PriorityClass[]): Pod {
     name === ""
       ? classes.filter(({ globalDefault }) => globalDefault === true).toSorted((one, two) => one.value - two.value)[0]
       : classes.find(({ metadata }) => metadata.name === name);
-  const priority = found?.value ?? SYSTEM_PRIORITY_CLASSES[name];
+  const priority = found?.value ?? ownField(SYSTEM_PRIORITY_CLASSES, name);
   if (priority === undefined) return pod;
   const preemptionPolicy = pod.spec.preemptionPolicy ?? found?.preemptionPolicy;
   return { ...pod, spec: { ...pod.spec, priority, ...(preemptionPolicy !== undefined && { preemptionPolicy }) } };
