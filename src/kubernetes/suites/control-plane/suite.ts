@@ -2,7 +2,6 @@ import * as Schema from "effect/Schema";
 import { controlPlaneProperties } from "../../../../properties/control-plane.ts";
 import { standardProfiles } from "../../../engine/generators/profiles.ts";
 import { clusterFields } from "../../cluster/scenario/scenario.ts";
-import { lostProcessExemption } from "../../cluster/system/exemptions.ts";
 import { APISERVER } from "../components/apiserver.ts";
 import { componentField, scenariosOfComponents, withComponentRuns } from "../components/index.ts";
 import { KUBELET_COMPONENT } from "../components/kubelet/index.ts";
@@ -52,7 +51,6 @@ export const controlPlaneSuite: ClusterSuite = withSmallWorlds(
       subject: { name: "controllers", ...codeOfModels("controllers") },
       arbitrary: (profile, given, origin) =>
         given === undefined ? generatedCluster(profile, origin) : controlPlaneScenario(profile, given),
-      excuse: (world) => lostProcessExemption(world.processes),
     },
     COMPONENTS,
     COMPONENT_RUNS,

@@ -12,7 +12,6 @@ import { standardProfiles } from "../../../engine/generators/profiles.ts";
 import type { ShrinkHints } from "../../../engine/harness/suite/shrink-hooks.ts";
 import type { SuiteOf } from "../../../engine/harness/suite/suite.ts";
 import { type NetworkScenario, NetworkScenarioSchema, withoutNodeNetwork } from "../../cluster/scenario/network.ts";
-import { lostProcessExemption } from "../../cluster/system/exemptions.ts";
 import { networkSystem } from "../../cluster/system/network.ts";
 import { findScenarioError } from "../../cluster/system/validation.ts";
 import { ENDPOINT_SLICE, ENDPOINTS_CONTROLLER, MIRRORING } from "../components/endpoints.ts";
@@ -71,7 +70,6 @@ const wholeClusters: SuiteOf<ClusterTypes, NetworkScenario> = {
   arbitrary: networkScenario,
   contradiction: (scenario) => findScenarioError(withoutNodeNetwork(scenario)),
   system: networkSystem,
-  excuse: (world) => lostProcessExemption(world.processes),
   simplify: simplerNetworks,
   // The hints keep the fields that only a network has.
   shrinkHints: CLUSTER_SUITE_BASE.shrinkHints as unknown as ShrinkHints<NetworkScenario>,

@@ -1,6 +1,5 @@
 import { schedulingProperties } from "../../../../properties/scheduling.ts";
 import { standardProfiles } from "../../../engine/generators/profiles.ts";
-import { lostProcessExemption } from "../../cluster/system/exemptions.ts";
 import { withComponentRuns } from "../components/index.ts";
 import { subjectOfComponent } from "../components/subjects.ts";
 import { CLUSTER_SUITE_BASE, type ClusterSuite } from "../shared/suite-base.ts";
@@ -28,7 +27,6 @@ export const schedulerSuite: ClusterSuite = withComponentRuns(
     ...CLUSTER_SUITE_BASE,
     subject: subjectOfComponent("scheduler"),
     arbitrary: schedulerScenario,
-    excuse: (world) => lostProcessExemption(world.processes),
   },
   COMPONENTS,
   COMPONENT_RUNS,
