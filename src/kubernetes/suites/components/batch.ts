@@ -6,7 +6,7 @@ import { fc } from "../../../engine/harness/suite/fast-check.ts";
 import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
 import { stubUid } from "../../cluster/system/stub-api.ts";
 import { listOf, mixture } from "../shared/draws.ts";
-import { objectRef } from "../shared/episode.ts";
+import { objectRef, refOf } from "../shared/episode.ts";
 import { limit } from "../shared/features/batch/budgets.ts";
 import { deleting, patching, reporting } from "../shared/features/lifecycle/actions.ts";
 import { overlay } from "../shared/overlay.ts";
@@ -111,9 +111,7 @@ const jobFailing: Change = (objects) => {
   const job = (objects as unknown as readonly Job[]).find(
     ({ kind, status }) => kind === "Job" && status?.startTime && !status.conditions,
   );
-  return job
-    ? reporting(objectRef("jobs", "default", job.metadata.name), { ...jobStatusOf("failed", 0, 0), ...job.status })
-    : null;
+  return job ? reporting(refOf(job), { ...jobStatusOf("failed", 0, 0), ...job.status }) : null;
 };
 
 const cronChange = anyOf(

@@ -5,7 +5,7 @@ import { merged } from "../../../engine/generators/arbitrary.ts";
 import { fc } from "../../../engine/harness/suite/fast-check.ts";
 import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
 import { listOf, mixture } from "../shared/draws.ts";
-import { objectRef, podRef } from "../shared/episode.ts";
+import { objectRef, podRef, refOf } from "../shared/episode.ts";
 import { quotaScope, someAmounts } from "../shared/features/admission/policies.ts";
 import { applying, barePod, deleting, patching } from "../shared/features/lifecycle/actions.ts";
 import { overlay } from "../shared/overlay.ts";
@@ -200,7 +200,7 @@ const chargedPods = fc
 
 const resizeEnd: Change = (objects) => {
   const pod = (objects as unknown as readonly Pod[]).find((one) => one.kind === "Pod" && reportsResources(one));
-  return pod ? endingResize(objectRef("pods", pod.metadata.namespace ?? "default", pod.metadata.name), pod) : null;
+  return pod ? endingResize(refOf(pod), pod) : null;
 };
 
 const quotaObjects = fc

@@ -10,7 +10,7 @@ import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
 import { asKubeObject } from "../../cluster/system/requests.ts";
 import { asStored } from "../../cluster/system/stub-api.ts";
 import { type Drawn, listOf, mixture } from "../shared/draws.ts";
-import { objectRef, podRef } from "../shared/episode.ts";
+import { objectRef, podRef, refOf } from "../shared/episode.ts";
 import { deleting, patching, reporting } from "../shared/features/lifecycle/actions.ts";
 import { overlay } from "../shared/overlay.ts";
 import { anyOf, type Change, changing } from "./changes.ts";
@@ -278,14 +278,13 @@ function rollingOut(revision: number): Change {
  * set if the Deployment has been scaled down, so nothing changes then (deployment-counts-pods-on-their-way-out).
  */
 const becomingAvailable: Change = (objects) => {
-  const { metadata, spec, status } = setsIn(objects).at(-1)!;
+  const latest = setsIn(objects).at(-1)!;
   const before = Math.max(
     ...setsIn(objects).map((set) => Number(set.metadata.annotations?.[keys.DESIRED_REPLICAS_ANNOTATION]) || 0),
   );
   if ((objects[0] as unknown as Deployment).spec.replicas! < before) return null;
-  const count = Math.min(spec.replicas ?? 1, status?.replicas ?? 0);
-  const set = objectRef("replicasets", metadata.namespace ?? "default", metadata.name);
-  return reporting(set, { readyReplicas: count, availableReplicas: count });
+  const count = Math.min(latest.spec.replicas ?? 1, latest.status?.replicas ?? 0);
+  return reporting(refOf(latest), { readyReplicas: count, availableReplicas: count });
 };
 
 /**

@@ -6,7 +6,7 @@ import { mostly, weighted } from "../../../engine/generators/arbitrary.ts";
 import { type Arbitrary, fc } from "../../../engine/harness/suite/fast-check.ts";
 import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
 import { type Drawn, listOf } from "../shared/draws.ts";
-import { type ObjectRef, objectRef } from "../shared/episode.ts";
+import { type ObjectRef, objectRef, refOf } from "../shared/episode.ts";
 import { SIDECAR } from "../shared/features/apps/autoscalers.ts";
 import { type Action, deleting, HOLD, patching, reporting } from "../shared/features/lifecycle/actions.ts";
 import { overlay } from "../shared/overlay.ts";
@@ -162,7 +162,7 @@ export const podChange: Arbitrary<Change> = fc
     const pods = objects.filter(({ kind }) => kind === "Pod") as unknown as readonly Pod[];
     const live = pods.filter((pod) => pod.spec.nodeName !== undefined && !isPodTerminal(pod));
     const pod = live[at % live.length];
-    return pod ? change(objectRef("pods", pod.metadata.namespace ?? "default", pod.metadata.name), pod) : null;
+    return pod ? change(refOf(pod), pod) : null;
   });
 
 /** Generates a change of the replicas or of `minReadySeconds` of the workload `web`, or its deletion. */

@@ -1,10 +1,10 @@
 /** Changes objects while the requests of their controller are delayed, so that a sync works with outdated ones. */
-import type { KubeObject } from "../../../../models/machinery/kinds/index.ts";
+import { isDeleting } from "../../../../models/machinery/meta.ts";
 import { weighted } from "../../../engine/generators/arbitrary.ts";
 import { type Arbitrary, fc } from "../../../engine/harness/suite/fast-check.ts";
 import type { Fault } from "../../../engine/simulator/faults.ts";
 import { asKubeObject } from "../../cluster/system/requests.ts";
-import { objectRef } from "../shared/episode.ts";
+import { refOf } from "../shared/episode.ts";
 import { applying, deleting, patching } from "../shared/features/lifecycle/actions.ts";
 import { overlay } from "../shared/overlay.ts";
 import { inOrder } from "./changes.ts";
@@ -30,10 +30,9 @@ const EDITED = { metadata: { annotations: { edited: "true" } } };
 export function withReplacement(inputs: Arbitrary<Inputs>, resource: string): Arbitrary<Inputs> {
   return fc.tuple(inputs, weighted([13, null], [2, "watched"], [1, "listed"])).map(([own, how]) => {
     const { status: _, ...manifest } = own.objects[0]!;
-    const { name, deletionTimestamp } = asKubeObject(manifest).metadata;
-    if (how === null || deletionTimestamp !== undefined) return own;
+    if (how === null || isDeleting(asKubeObject(manifest))) return own;
     const steps = inOrder([
-      [50, deleting(objectRef(resource, "default", name), { propagation: "Background" })],
+      [50, deleting(refOf(manifest), { propagation: "Background" })],
       [100, applying(manifest)],
     ]);
     const disturbance = how === "listed" ? missingEvents(0, resource, "pods") : { faults: [DELAY] };
@@ -47,10 +46,9 @@ export function withReplacement(inputs: Arbitrary<Inputs>, resource: string): Ar
  */
 export function withMissedDeletion(inputs: Arbitrary<Inputs>, kind: string, resource: string): Arbitrary<Inputs> {
   return fc.tuple(inputs, weighted([5, false], [1, true]), fc.nat(5)).map(([own, isMissed, at]) => {
-    const objects = own.objects.filter((one) => one.kind === kind).map(asKubeObject);
-    const { namespace = "default", name } = objects[at % objects.length]?.metadata ?? {};
-    if (!isMissed || name === undefined || own.workload?.length) return own;
-    const object = objectRef(resource, namespace, name);
+    const objects = own.objects.filter((one) => one.kind === kind).map(refOf);
+    const object = objects[at % objects.length];
+    if (!isMissed || object === undefined || own.workload?.length) return own;
     // A watch expires only if it has missed more than one event.
     const workload = inOrder([
       [300, patching(object, EDITED)],
@@ -70,11 +68,10 @@ export function withFailedAdoption(inputs: Arbitrary<Inputs>, resource: string):
   return fc.tuple(inputs, weighted([11, false], [1, true])).map(([own, fails]) => {
     const at = own.objects.findIndex(({ kind }) => kind === "Pod");
     if (!fails || at < 0 || own.faults !== undefined) return own;
-    const workload = objectRef(resource, "default", asKubeObject(own.objects[0]!).metadata.name);
     return {
       ...own,
       objects: own.objects.with(at, overlay(own.objects[at]!, { metadata: { ownerReferences: null } })),
-      workload: deleting(workload, { propagation: "Foreground" })(50),
+      workload: deleting(refOf(own.objects[0]!), { propagation: "Foreground" })(50),
       faults: [{ ...DELAY, messages: [`apiCall get ${resource}`] }],
     };
   });
@@ -85,14 +82,11 @@ export function withFailedAdoption(inputs: Arbitrary<Inputs>, resource: string):
  * then refuses its first update with a conflict.
  */
 export function withConflict(inputs: Arbitrary<Inputs>, kind: string, resource: string): Arbitrary<Inputs> {
-  const annotate = ({ metadata: { namespace = "default", name } }: KubeObject) =>
-    patching(objectRef(resource, namespace, name), EDITED)(50);
   return fc.tuple(inputs, weighted([9, false], [1, true])).map(([own, conflicts]) => {
     if (!conflicts) return own;
-    const edited = own.objects.filter((one) => one.kind === kind).map(asKubeObject);
     return {
       ...own,
-      workload: edited.flatMap(annotate),
+      workload: own.objects.filter((one) => one.kind === kind).flatMap((one) => patching(refOf(one), EDITED)(50)),
       faults: [{ ...DELAY, messages: [`apiCall update ${resource}`] }],
     };
   });

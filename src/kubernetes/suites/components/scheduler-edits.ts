@@ -1,11 +1,10 @@
 /** The changes of a small cluster while the scheduler runs. */
 import type { KubeObject, Node, PersistentVolumeClaim, Pod } from "../../../../models/machinery/kinds/index.ts";
-import { resourceOfKind } from "../../../../models/machinery/resources.ts";
 import * as keys from "../../../../models/machinery/well-known.ts";
 import { type Arbitrary, fc } from "../../../engine/harness/suite/fast-check.ts";
 import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
 import { asKubeObject } from "../../cluster/system/requests.ts";
-import { nodeRef, type ObjectRef, objectRef } from "../shared/episode.ts";
+import { nodeRef, type ObjectRef, refOf } from "../shared/episode.ts";
 import {
   type Action,
   applying,
@@ -186,11 +185,6 @@ export const EDITS = {
   ),
 };
 
-function refOf({ apiVersion, kind, metadata }: KubeObject): ObjectRef {
-  const { name, namespaced } = resourceOfKind(apiVersion, kind);
-  return objectRef(name, namespaced ? (metadata.namespace ?? "default") : "", metadata.name);
-}
-
 /** An edit with its time, and a number that selects one of the objects to which it applies. */
 export type TimedEdit = readonly [atMs: number, edit: Edit, position: number];
 
@@ -212,7 +206,7 @@ export function inputsOf(all: readonly ManifestSpec[], edits: readonly TimedEdit
     if (creates && !all.some(isSubject)) return [];
     changed.add(object);
     if (creates) missing.add(object);
-    return [[atMs, action(refOf(asKubeObject(object)), object as never)] as const];
+    return [[atMs, action(refOf(object), object as never)] as const];
   });
   const classes = new Map([...missing].flatMap((one) => priorityClassOf(one) ?? []).map((one) => [one.value, one]));
   const objects = [...all.filter((one) => !missing.has(one)), ...classes.values()];

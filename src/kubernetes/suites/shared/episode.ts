@@ -1,3 +1,5 @@
+import type { KubeObject } from "../../../../models/machinery/kinds/index.ts";
+import { resourceOfKind } from "../../../../models/machinery/resources.ts";
 import type { Episode } from "../../../engine/generators/episode.ts";
 import { type Arbitrary, fc } from "../../../engine/harness/suite/fast-check.ts";
 import type { ClusterOperation } from "../../cluster/scenario/operations.ts";
@@ -82,6 +84,13 @@ export type ObjectRef = ReturnType<typeof objectRef>;
 
 export const podRef = (name: string) => objectRef("pods", "default", name);
 export const nodeRef = (name: string) => objectRef("nodes", "", name);
+
+/** The fields with which an operation names the object of a manifest. Its namespace defaults to `default`. */
+export function refOf(object: ManifestSpec | KubeObject): ObjectRef {
+  const { apiVersion, kind, metadata } = object as KubeObject;
+  const { name: resource, namespaced } = resourceOfKind(apiVersion, kind);
+  return objectRef(resource, namespaced ? (metadata.namespace ?? "default") : "", metadata.name);
+}
 
 /** Selects the first pod whose name begins with that of a workload. */
 export function firstPodOf({ name, namespace }: Pick<WorkloadPlan, "name" | "namespace">): ObjectRef {

@@ -166,12 +166,12 @@ export const ADMISSION_FEATURES: FeatureTable = {
         .map((item) =>
           manifest("v1", "LimitRange", "default", "team", { spec: { limits: [{ type: "Container", ...item }] } }),
         );
-      return changingPolicy(context, "limitranges", ranges);
+      return changingPolicy(context, ranges);
     },
   },
   defaultPriority: {
     groups: ["defaultPriority"],
-    forCluster: (context) => changingPolicy(context, "priorityclasses", defaultPriorityClass),
+    forCluster: (context) => changingPolicy(context, defaultPriorityClass),
   },
   tenant: { weight: 1.5, forCluster: tenant },
   ...WATCH_FEATURES,

@@ -2,7 +2,7 @@
 import { type Arbitrary, fc } from "../../../../../engine/harness/suite/fast-check.ts";
 import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
 import { listOf } from "../../draws.ts";
-import { type ClusterEpisodeContext, episodeStart, kubectl, objectRef, session } from "../../episode.ts";
+import { type ClusterEpisodeContext, episodeStart, kubectl, refOf, session } from "../../episode.ts";
 import { manifest, priorityClass } from "../../workloads.ts";
 import { type ClusterPart, controllerSettings } from "../feature.ts";
 
@@ -23,17 +23,15 @@ export function someAmounts(choices: Readonly<Record<string, readonly (string | 
  */
 export function changingPolicy(
   context: ClusterEpisodeContext,
-  resource: string,
   versions: Arbitrary<ManifestSpec>,
 ): Arbitrary<ClusterPart> {
   const change = fc.tuple(episodeStart(context, 0), session, fc.option(versions, { freq: 4 }));
-  return fc.tuple(versions, listOf(change, 0, 2)).map(([first, changes]) => {
-    const { namespace = "", name } = first["metadata"] as { readonly namespace?: string; readonly name: string };
-    const workload = changes.map(([atMs, by, next]) =>
-      next === null ? kubectl.delete(atMs, by, objectRef(resource, namespace, name)) : kubectl.apply(atMs, by, [next]),
-    );
-    return { objects: [first], workload };
-  });
+  return fc.tuple(versions, listOf(change, 0, 2)).map(([first, changes]) => ({
+    objects: [first],
+    workload: changes.map(([atMs, by, next]) =>
+      next === null ? kubectl.delete(atMs, by, refOf(first)) : kubectl.apply(atMs, by, [next]),
+    ),
+  }));
 }
 
 /** A quota whose limits change. Its usage is counted again every few seconds, where Kubernetes takes five minutes. */
@@ -47,7 +45,7 @@ export function changingQuota(
     manifest("v1", "ResourceQuota", namespace, name, { spec: { hard: limits, ...scope } }),
   );
   const system = controllerSettings({ resourcequota: { resyncUs: 10_000_000 } });
-  return changingPolicy(context, "resourcequotas", versions).map((part) => ({ ...part, system }));
+  return changingPolicy(context, versions).map((part) => ({ ...part, system }));
 }
 
 /** The scopes of a quota for pods. */

@@ -5,7 +5,7 @@ import { weighted } from "../../../../../engine/generators/arbitrary.ts";
 import { type Arbitrary, fc } from "../../../../../engine/harness/suite/fast-check.ts";
 import type { ClusterOperation } from "../../../../cluster/scenario/operations.ts";
 import { listOf, mixture, someOf } from "../../draws.ts";
-import { type ClusterEpisodeContext, episodeStart, kubectl, objectRef, session } from "../../episode.ts";
+import { type ClusterEpisodeContext, episodeStart, kubectl, objectRef, refOf, session } from "../../episode.ts";
 import { IMAGES, manifest, namespaceManifest, priorityClass, storageClass } from "../../workloads.ts";
 import { type ClusterPart, joined } from "../feature.ts";
 import { changingPolicy, changingQuota, DEFAULT_PRIORITY_CLASS, quotaScope, someAmounts } from "./policies.ts";
@@ -122,11 +122,9 @@ function operations(context: ClusterEpisodeContext): Arbitrary<readonly ClusterO
   return listOf(burst, 3, 8).map((bursts) =>
     bursts.flatMap(([atMs, objects]) =>
       objects.flatMap(({ object: [kind, body], number, by, times, livesMs }): ClusterOperation[] => {
-        const name = `own-${number}`;
-        const create = kubectl.create(atMs, by, [manifest("v1", kind, TENANT, name, body)]);
-        const created = objectRef(`${kind.toLowerCase()}s`, TENANT, name);
-        const creates = Array.from({ length: times }, () => create);
-        return livesMs === null ? creates : [...creates, kubectl.delete(atMs + livesMs, by, created)];
+        const object = manifest("v1", kind, TENANT, `own-${number}`, body);
+        const creates = Array.from({ length: times }, () => kubectl.create(atMs, by, [object]));
+        return livesMs === null ? creates : [...creates, kubectl.delete(atMs + livesMs, by, refOf(object))];
       }),
     ),
   );
@@ -165,7 +163,7 @@ function changingClass(context: ClusterEpisodeContext, name: string): Arbitrary<
     const metadata = { annotations: { [DEFAULT_STORAGE_CLASS_ANNOTATION]: isDefault } };
     return storageClass(name, { metadata, provisioner: NO_PROVISIONER, volumeBindingMode: "WaitForFirstConsumer" });
   });
-  return changingPolicy(context, "storageclasses", versions);
+  return changingPolicy(context, versions);
 }
 
 export function tenant(context: ClusterEpisodeContext): Arbitrary<ClusterPart> {
@@ -180,7 +178,7 @@ export function tenant(context: ClusterEpisodeContext): Arbitrary<ClusterPart> {
     sometimes(podGettingDeadline(context)),
     changingQuota(context, [TENANT, "all"], hard),
     sometimes(scoped),
-    fc.option(changingPolicy(context, "limitranges", ranges), { freq: 4 }),
+    fc.option(changingPolicy(context, ranges), { freq: 4 }),
     fc.option(changingQuota(context, [TENANT, "wide"], wide), { freq: 4 }),
     growingService(context),
     changingClass(context, STORAGE_CLASSES[0]),

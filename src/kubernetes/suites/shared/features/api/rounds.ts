@@ -3,14 +3,13 @@
  * those requests are made.
  */
 
-import { resourceOfKind } from "../../../../../../models/machinery/resources.ts";
 import { weighted } from "../../../../../engine/generators/arbitrary.ts";
 import { onSend, outage } from "../../../../../engine/generators/episode.ts";
 import { type Arbitrary, fc } from "../../../../../engine/harness/suite/fast-check.ts";
 import type { Fault } from "../../../../../engine/simulator/faults.ts";
 import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
 import { listOf } from "../../draws.ts";
-import { episodeStart, objectRef, session } from "../../episode.ts";
+import { episodeStart, refOf, session } from "../../episode.ts";
 import { laggingServer } from "../../episodes/watch-delays.ts";
 import { type ClusterPart, type Command, type FeatureContext, joinParts } from "../feature.ts";
 
@@ -19,11 +18,6 @@ interface Options {
   readonly subresource?: "status" | "resize" | "approval";
   /** Whether the request is a dry run. Defaults to true. */
   readonly dryRun?: boolean;
-}
-
-function refOf({ apiVersion, kind, metadata }: ManifestSpec) {
-  const { namespace = "", name } = metadata as { readonly namespace?: string; readonly name: string };
-  return objectRef(resourceOfKind(apiVersion as string, kind as string).name, namespace, name);
 }
 
 export const command = {

@@ -1,4 +1,3 @@
-import { resourceOfKind } from "../../../../../../models/machinery/resources.ts";
 import { mostly, weighted } from "../../../../../engine/generators/arbitrary.ts";
 import { onSend, outage } from "../../../../../engine/generators/episode.ts";
 import { type Arbitrary, fc } from "../../../../../engine/harness/suite/fast-check.ts";
@@ -6,7 +5,7 @@ import type { Fault } from "../../../../../engine/simulator/faults.ts";
 import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
 import { WORKLOAD_KINDS } from "../../../../cluster/scenario/workload-plan.ts";
 import { listOf, mixture, oneIn } from "../../draws.ts";
-import { episodeStart, kubectl, type ObjectRef, objectRef, workloadRef } from "../../episode.ts";
+import { episodeStart, kubectl, type ObjectRef, refOf, workloadRef } from "../../episode.ts";
 import { delayedWatchEvents } from "../../episodes/watch-delays.ts";
 import { propagation } from "../../operations.ts";
 import { overlay } from "../../overlay.ts";
@@ -24,8 +23,8 @@ export interface Member {
 const SESSION = 0;
 
 export function member(apiVersion: string, kind: string, namespace: string, name: string, fields: object = {}): Member {
-  const ref = objectRef(resourceOfKind(apiVersion, kind).name, namespace, name);
-  return { ref, manifest: manifest(apiVersion, kind, namespace, name, fields) };
+  const object = manifest(apiVersion, kind, namespace, name, fields);
+  return { ref: refOf(object), manifest: object };
 }
 
 const UNUSED_VOLUME = {
