@@ -154,13 +154,11 @@ const cronObjects = fc
       return isActive && run >= lag ? [{ apiVersion: "batch/v1", kind: "Job", namespace: "default", name, uid }] : [];
     });
     const jobTemplate = { metadata: { labels: LABELS, annotations: { note: "a" } }, spec: jobOf("", {})["spec"] };
-    const cronJob = {
-      apiVersion: "batch/v1",
-      kind: "CronJob",
-      metadata: { name: "web", creationTimestamp: ago(ageOf(runs.length) + 10), ...metadata },
+    const cronJob = manifest("batch/v1", "CronJob", "", "web", {
+      metadata: { creationTimestamp: ago(ageOf(runs.length) + 10), ...metadata },
       spec: { ...spec, jobTemplate },
       status: runs.length > lag ? { active, lastScheduleTime: ago(ageOf(lag)), ...lastSuccess } : {},
-    };
+    });
     return [cronJob, ...jobs];
   });
 

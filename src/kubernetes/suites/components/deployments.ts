@@ -201,11 +201,8 @@ function objectsOf(drawn: Choices): readonly ManifestSpec[] {
         ...failure,
       },
     });
-    return [
-      { spec: { template: drawn.optional.spec.template } },
-      sets[i]!.relation,
-      sets[i]!.oddity,
-    ].reduce<ManifestSpec>(overlay, usual);
+    const parts = [{ spec: { template: drawn.optional.spec.template } }, sets[i]!.relation, sets[i]!.oddity];
+    return parts.reduce<ManifestSpec>(overlay, usual);
   });
   const [replicas, available] = (["replicas", "available"] as const).map((field) =>
     Math.max(0, counts.reduce((sum, one) => sum + one[field], 0) - lag),

@@ -25,13 +25,11 @@ const DNS = { name: "dns", port: 53, protocol: "UDP" };
 /** Returns the Node with this number. It has an address, a block of pod addresses and perhaps a zone. */
 export function zonedNode(number: number, zone: string | null): ManifestSpec {
   const block = `10.244.${number}.0/24`;
-  return {
-    apiVersion: "v1",
-    kind: "Node",
-    metadata: { name: `node-${number}`, ...(zone !== null && { labels: { [keys.ZONE_LABEL]: zone } }) },
+  return manifest("v1", "Node", "", `node-${number}`, {
+    metadata: zone === null ? {} : { labels: { [keys.ZONE_LABEL]: zone } },
     spec: { podCIDR: block, podCIDRs: [block] },
     status: { addresses: [{ type: "InternalIP", address: `192.168.0.${number}` }] },
-  };
+  });
 }
 
 export const zone = weighted([3, "zone-1"], [3, "zone-2"], [1, null]);

@@ -66,17 +66,14 @@ function revisionsOf(set: ManifestSpec, letters: string): readonly ManifestSpec[
   return [...letters].map((letter, i) => {
     const name = letter.toLowerCase() === "x" ? `web-${ownHash()}` : `web-r${i + 1}`;
     const part = "aAX".includes(letter) ? {} : { metadata: { annotations: { revision: letter } } };
-    return {
-      apiVersion: "apps/v1",
-      kind: "ControllerRevision",
+    return manifest("apps/v1", "ControllerRevision", "", name, {
       metadata: {
-        name,
         labels: { ...(!"Xu".includes(letter) && LABELS), [keys.REVISION_HASH_LABEL]: name },
         ...(letter === letter.toLowerCase() && controlledBy(kind, "web")),
       },
       data: { spec: { template: { ...overlay(spec.template, part), $patch: "replace" } } },
       revision: i + 1,
-    };
+    });
   });
 }
 
@@ -326,9 +323,7 @@ const daemonSetObjects = fc
     return [
       set,
       ...revisionsOf(set, letters),
-      ...present.map((parts, i) =>
-        parts.reduce<ManifestSpec>(overlay, { apiVersion: "v1", kind: "Node", metadata: { name: `node-${i + 1}` } }),
-      ),
+      ...present.map((parts, i) => parts.reduce<ManifestSpec>(overlay, manifest("v1", "Node", "", `node-${i + 1}`))),
       ...pods.map((pod, i) => {
         if (keepsFailing)
           return overlay(pod, {

@@ -14,6 +14,7 @@ import type { ManifestSpec } from "../../cluster/scenario/schema.ts";
 import type { WorkloadPatch } from "../../cluster/scenario/workload-plan.ts";
 import { kubectl, nodeRef } from "../shared/episode.ts";
 import type { NodePlan } from "../shared/features/scheduling/nodes.ts";
+import { manifest } from "../shared/workloads.ts";
 
 /**
  * The key of the label that assigns a Node without a kubelet to a named pool, which pods can select. A taint with the
@@ -32,17 +33,15 @@ interface BareNodePlan extends Partial<NodePlan> {
 export function bareNode(name: string, pool: string, plan: BareNodePlan = {}): ManifestSpec {
   const { cpu = "8", memory = "8Gi", pods = 110, labels, resources, taints = [], unschedulable, images = {} } = plan;
   const capacity = { cpu, memory, pods, ...resources };
-  return {
-    apiVersion: "v1",
-    kind: "Node",
-    metadata: { name, labels: { [HOSTNAME_LABEL]: name, [ZONE_LABEL]: "zone-1", [POOL]: pool, ...labels } },
+  return manifest("v1", "Node", "", name, {
+    metadata: { labels: { [HOSTNAME_LABEL]: name, [ZONE_LABEL]: "zone-1", [POOL]: pool, ...labels } },
     spec: { taints: [POOL_TAINT, ...taints], ...(unschedulable && { unschedulable }) },
     status: {
       capacity,
       allocatable: capacity,
       images: Object.entries(images).map(([image, sizeBytes]) => ({ names: [image], sizeBytes })),
     },
-  };
+  });
 }
 
 /**

@@ -15,6 +15,11 @@ export function overlay<T>(value: T, part: unknown): T {
   return merged as T;
 }
 
+/** Returns an object without the fields that are null or undefined, at any depth. */
+export function withoutNulls(fields: object): Readonly<Record<string, unknown>> {
+  return overlay({}, fields);
+}
+
 function overlayList(list: readonly unknown[], part: readonly unknown[]): readonly unknown[] {
   const merged = [...list];
   for (const element of part) {

@@ -87,19 +87,14 @@ function applyPatch(workload: ManifestSpec, patch: WorkloadPatch): ManifestSpec 
 
 /** All volumes that a StatefulSet may ever claim, with a storage class that has no provisioner. */
 function volumesOf({ name, claims, patches = [] }: WorkloadPlan): readonly ManifestSpec[] {
-  const volumes = Array.from({ length: VOLUMES }, (_, i) => ({
-    apiVersion: "v1",
-    kind: "PersistentVolume",
-    metadata: { name: `volume-${name}-${i}` },
-    spec: {
-      capacity: { storage: "1Gi" },
-      accessModes: ["ReadWriteOnce"],
-      storageClassName: `local-${name}`,
-      ...(patches.some(({ csi }) => csi)
-        ? { csi: { driver: "csi.example.com", volumeHandle: `volume-${name}-${i}` } }
-        : { hostPath: { path: `/volumes/${name}-${i}` } }),
-    },
-  }));
+  const volumes = Array.from({ length: VOLUMES }, (_, i) => {
+    const volumeHandle = `volume-${name}-${i}`;
+    const source = patches.some(({ csi }) => csi)
+      ? { csi: { driver: "csi.example.com", volumeHandle } }
+      : { hostPath: { path: `/volumes/${name}-${i}` } };
+    const spec = { capacity: { storage: "1Gi" }, accessModes: ["ReadWriteOnce"], storageClassName: `local-${name}` };
+    return manifest("v1", "PersistentVolume", "", volumeHandle, { spec: { ...spec, ...source } });
+  });
   return [storageClass(`local-${name}`, { provisioner: NO_PROVISIONER, volumeBindingMode: claims }), ...volumes];
 }
 
@@ -219,6 +214,10 @@ export function namespaceManifest(name: string, rest: object = {}): ManifestSpec
 
 export function priorityClass(name: string, rest: object): ManifestSpec {
   return manifest("scheduling.k8s.io/v1", "PriorityClass", "", name, rest);
+}
+
+export function disruptionBudget(namespace: string, name: string, spec: object): ManifestSpec {
+  return manifest("policy/v1", "PodDisruptionBudget", namespace, name, { spec });
 }
 
 export function storageClass(name: string, rest: object): ManifestSpec {

@@ -7,6 +7,7 @@ import type { WorkloadPatch } from "../../../cluster/scenario/workload-plan.ts";
 import { objectRef } from "../../shared/episode.ts";
 import { type Action, applying, deleting, reporting } from "../../shared/features/lifecycle/actions.ts";
 import { KEY, references } from "../../shared/features/pods/dependencies.ts";
+import { manifest } from "../../shared/workloads.ts";
 import { NODE } from "./events.ts";
 
 /** The fields by which a pod and its main container need an object, the objects at the start, and their change. */
@@ -28,12 +29,9 @@ function secret(kind: "Secret" | "ConfigMap"): Arbitrary<Dependency> {
   return fc.tuple(reference, history).map(([fields, rest]) => ({ ...fields, ...rest }));
 }
 
-const CLAIM = {
-  apiVersion: "v1",
-  kind: "PersistentVolumeClaim",
-  metadata: { name: NAME },
+const CLAIM = manifest("v1", "PersistentVolumeClaim", "", NAME, {
   spec: { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } }, volumeName: NAME },
-};
+});
 
 const volume: Arbitrary<Dependency> = fc
   .tuple(weighted([3, "disk.example.com"], [1, NO_ATTACHER]), fc.boolean())

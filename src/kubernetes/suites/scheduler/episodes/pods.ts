@@ -8,7 +8,7 @@ import { drawEpisode, type EpisodeGenerator, episodeStart, kubectl, objectRef, p
 import { serverRestarts } from "../../shared/episodes/watch-delays.ts";
 import type { Priority } from "../../shared/features/scheduling/resources.ts";
 import { appSelector } from "../../shared/features/scheduling/topology.ts";
-import { IMAGES } from "../../shared/workloads.ts";
+import { disruptionBudget, IMAGES } from "../../shared/workloads.ts";
 import { placedPodPlan, pod, podPlan, replicaSetOf } from "../workloads.ts";
 import {
   AT_ATTEMPT,
@@ -114,9 +114,7 @@ export const preemptingPods: EpisodeGenerator = (context) => {
 
 function fillerBudget(maxUnavailable: number | null): readonly ManifestSpec[] {
   if (maxUnavailable === null) return [];
-  const metadata = { name: "filler", namespace: "default" };
-  const spec = { maxUnavailable, selector: appSelector("filler") };
-  return [{ apiVersion: "policy/v1", kind: "PodDisruptionBudget", metadata, spec }];
+  return [disruptionBudget("default", "filler", { maxUnavailable, selector: appSelector("filler") })];
 }
 
 /** The fault point at which the scheduler sends the deletion of a preempted pod. */

@@ -10,7 +10,7 @@ import type { ClusterOperation } from "../../../cluster/scenario/operations.ts";
 import { listOf, mixture } from "../../shared/draws.ts";
 import { kubectl, objectRef } from "../../shared/episode.ts";
 import type { Priority } from "../../shared/features/scheduling/resources.ts";
-import { IMAGES } from "../../shared/workloads.ts";
+import { disruptionBudget, IMAGES } from "../../shared/workloads.ts";
 import { bareNode, inPool } from "../bare-nodes.ts";
 import { podDeleted } from "../episodes/actions.ts";
 import { type PodPlan, pod } from "../workloads.ts";
@@ -21,12 +21,7 @@ const SESSION = 0;
 const GUARDED = "guarded";
 
 /** A disruption budget that allows no disruption, because pods on nodes without a kubelet are never ready. */
-const BUDGET = {
-  apiVersion: "policy/v1",
-  kind: "PodDisruptionBudget",
-  metadata: { name: GUARDED },
-  spec: { minAvailable: 1, selector: { matchLabels: { app: GUARDED } } },
-};
+const BUDGET = disruptionBudget("", GUARDED, { minAvailable: 1, selector: { matchLabels: { app: GUARDED } } });
 
 const resident = fc.record({
   app: weighted([3, "unguarded"], [2, GUARDED]),

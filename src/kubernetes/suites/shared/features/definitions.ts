@@ -3,6 +3,7 @@
 import { type Arbitrary, fc } from "../../../../engine/harness/suite/fast-check.ts";
 import type { ManifestSpec } from "../../../cluster/scenario/schema.ts";
 import { episodeStart, objectRef } from "../episode.ts";
+import { overlay } from "../overlay.ts";
 import type { ClusterPart, FeatureContext } from "./feature.ts";
 import { applying, HOLD, patching, sequence } from "./lifecycle/actions.ts";
 import { definitionOf } from "./lifecycle/definitions.ts";
@@ -15,9 +16,7 @@ const FIRST = objectRef("customresourcedefinitions.apiextensions.k8s.io", "", "l
  * conflict.
  */
 function rival(kind: string): ManifestSpec {
-  const definition = definitionOf(kind);
-  const spec = definition["spec"] as { readonly names: object };
-  return { ...definition, spec: { ...spec, names: { ...spec.names, shortNames: ["lk"] } } };
+  return overlay(definitionOf(kind), { spec: { names: { shortNames: ["lk"] } } });
 }
 
 function lock(name: string, finalizers: readonly string[]): ManifestSpec {

@@ -6,19 +6,11 @@ import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
 import { mixture, some, someOf } from "../../draws.ts";
 import { manifest } from "../../workloads.ts";
 import type { ClusterPart, Command, FeatureContext } from "../feature.ts";
+import { definitionIn } from "../lifecycle/definitions.ts";
 import { command, inRounds } from "./rounds.ts";
 
-interface Names {
-  readonly plural: string;
-  readonly kind: string;
-  readonly [other: string]: string | readonly string[];
-}
-
-function definition(group: string, names: Names, spec: object = { type: "object" }): ManifestSpec {
-  const versions = [{ name: "v1", served: true, storage: true, schema: { openAPIV3Schema: objectWith({ spec }) } }];
-  return manifest("apiextensions.k8s.io/v1", "CustomResourceDefinition", "", `${names.plural}.${group}`, {
-    spec: { group, scope: "Namespaced", names, versions },
-  });
+function definition(group: string, names: ManifestSpec, spec: object = { type: "object" }): ManifestSpec {
+  return definitionIn(group, names, { schema: { openAPIV3Schema: objectWith({ spec }) } });
 }
 
 /**

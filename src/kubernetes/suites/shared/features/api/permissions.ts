@@ -7,7 +7,7 @@ import { weighted } from "../../../../../engine/generators/arbitrary.ts";
 import { type Arbitrary, fc } from "../../../../../engine/harness/suite/fast-check.ts";
 import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
 import { listOf, mixture, some } from "../../draws.ts";
-import { manifest, namespaceManifest } from "../../workloads.ts";
+import { disruptionBudget, manifest, namespaceManifest } from "../../workloads.ts";
 import type { ClusterPart, Command, FeatureContext } from "../feature.ts";
 import { bindingOf, policyOf } from "./policies.ts";
 import { changeOf, changing, command, inRounds } from "./rounds.ts";
@@ -60,8 +60,7 @@ const rule: Arbitrary<PolicyRule> = fc
 const rules = listOf(rule, 1, 3);
 
 const secret = (home: string, name: string) => manifest("v1", "Secret", home, name);
-const budget = (home: string, name: string) =>
-  manifest("policy/v1", "PodDisruptionBudget", home, name, { spec: { minAvailable: 1 } });
+const budget = (home: string, name: string) => disruptionBudget(home, name, { minAvailable: 1 });
 const TARGETS = NAMESPACES.flatMap((home) => [secret(home, "one"), secret(home, "two"), budget(home, "one")]);
 const MARK = { metadata: { annotations: { "example.com/mark": "set" } } };
 

@@ -12,6 +12,7 @@ import { weighted } from "../../../../../engine/generators/arbitrary.ts";
 import { type Arbitrary, fc } from "../../../../../engine/harness/suite/fast-check.ts";
 import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
 import { some } from "../../draws.ts";
+import { withoutNulls } from "../../overlay.ts";
 import { manifest, namespaceManifest } from "../../workloads.ts";
 import type { ClusterPart, FeatureContext } from "../feature.ts";
 import { definitionOf } from "../lifecycle/definitions.ts";
@@ -135,10 +136,6 @@ const content = fc.record({
     copies: weighted([3, "1"], [2, "3"], [2, "4"], [1, "many"]),
   }),
 });
-
-function withoutNulls(fields: object): object {
-  return Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== null));
-}
 
 /** Policies, their bindings and their parameters change while ConfigMaps are written. */
 export function admissionPolicies(context: FeatureContext): Arbitrary<ClusterPart> {

@@ -5,7 +5,7 @@ import { type Arbitrary, fc } from "../../../../../engine/harness/suite/fast-che
 import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
 import { listOf, mixture, some, someOf } from "../../draws.ts";
 import { episodeStart, type ObjectRef, session } from "../../episode.ts";
-import { manifest, namespaceManifest } from "../../workloads.ts";
+import { disruptionBudget, manifest, namespaceManifest } from "../../workloads.ts";
 import { type ClusterPart, type Command, type FeatureContext, joinParts } from "../feature.ts";
 import {
   content,
@@ -197,9 +197,7 @@ const DEPLOYMENT = manifest("apps/v1", "Deployment", IDLE.namespace, IDLE.name, 
 
 /** Returns a PodDisruptionBudget, as an example of a kind that cannot be updated without a resourceVersion. */
 function budget(maxUnavailable: number): ManifestSpec {
-  return manifest("policy/v1", "PodDisruptionBudget", IDLE.namespace, IDLE.name, {
-    spec: { selector, maxUnavailable },
-  });
+  return disruptionBudget(IDLE.namespace, IDLE.name, { selector, maxUnavailable });
 }
 
 function others(): Arbitrary<Command> {

@@ -4,7 +4,7 @@ import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
 import type { WorkloadPlan } from "../../../../cluster/scenario/workload-plan.ts";
 import { listOf, mixture } from "../../draws.ts";
 import { objectRef } from "../../episode.ts";
-import { IMAGES, resourceOf } from "../../workloads.ts";
+import { IMAGES, manifest, resourceOf } from "../../workloads.ts";
 import { withTimeouts } from "../batch/disturbances.ts";
 import { controllerSettings, type FeatureContext, type FeatureTable } from "../feature.ts";
 import { applying, deleting, patching } from "../lifecycle/actions.ts";
@@ -120,12 +120,8 @@ export const SIDECAR = {
 const requests = weighted<ManifestSpec>([4, {}], [1, { initContainers: [SIDECAR] }]);
 
 function autoscalerOf({ kind, name, namespace }: WorkloadPlan, metadata: object | null, spec: object) {
-  return {
-    apiVersion: "autoscaling/v2",
-    kind: "HorizontalPodAutoscaler",
-    metadata: { name, namespace, ...metadata },
-    spec: { scaleTargetRef: { apiVersion: "apps/v1", kind, name }, ...spec },
-  };
+  const own = { scaleTargetRef: { apiVersion: "apps/v1", kind, name }, ...spec };
+  return manifest("autoscaling/v2", "HorizontalPodAutoscaler", namespace, name, { metadata, spec: own });
 }
 
 function refOf({ namespace, name }: WorkloadPlan) {

@@ -16,7 +16,8 @@ import {
   session,
 } from "../../episode.ts";
 import { delayedWatchEvents } from "../../episodes/watch-delays.ts";
-import { IMAGES } from "../../workloads.ts";
+import { withoutNulls } from "../../overlay.ts";
+import { disruptionBudget, IMAGES } from "../../workloads.ts";
 import { controllerSettings, type FeatureContext, type FeatureTable } from "../feature.ts";
 import { heldRequests } from "./disturbances.ts";
 
@@ -146,8 +147,7 @@ function selectorOf(plans: readonly WorkloadPlan[]): ManifestSpec {
 }
 
 function budgetOf({ name, namespace }: WorkloadPlan, fields: ManifestSpec): ManifestSpec {
-  const spec = Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== null));
-  return { apiVersion: "policy/v1", kind: "PodDisruptionBudget", metadata: { name, namespace }, spec };
+  return disruptionBudget(namespace, name, withoutNulls(fields));
 }
 
 /**

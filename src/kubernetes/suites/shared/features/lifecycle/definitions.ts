@@ -1,4 +1,5 @@
 import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
+import { manifest } from "../../workloads.ts";
 
 const ANY_CONTENT: object = { schema: { openAPIV3Schema: { type: "object" } } };
 
@@ -9,15 +10,12 @@ const ANY_CONTENT: object = { schema: { openAPIV3Schema: { type: "object" } } };
  */
 export function definitionOf(kind: string, ofVersion = ANY_CONTENT): ManifestSpec {
   const singular = kind.toLowerCase();
-  return {
-    apiVersion: "apiextensions.k8s.io/v1",
-    kind: "CustomResourceDefinition",
-    metadata: { name: `${singular}s.example.com` },
-    spec: {
-      group: "example.com",
-      scope: "Namespaced",
-      names: { plural: `${singular}s`, singular, kind },
-      versions: [{ name: "v1", served: true, storage: true, ...ofVersion }],
-    },
-  };
+  return definitionIn("example.com", { plural: `${singular}s`, singular, kind }, ofVersion);
+}
+
+/** The definition of a namespaced kind whose only version is `v1`. */
+export function definitionIn(group: string, names: ManifestSpec, ofVersion: object): ManifestSpec {
+  const versions = [{ name: "v1", served: true, storage: true, ...ofVersion }];
+  const spec = { group, scope: "Namespaced", names, versions };
+  return manifest("apiextensions.k8s.io/v1", "CustomResourceDefinition", "", `${names["plural"]}.${group}`, { spec });
 }

@@ -7,9 +7,9 @@ import {
 import { weighted } from "../../../../../engine/generators/arbitrary.ts";
 import { onSend, outage } from "../../../../../engine/generators/episode.ts";
 import { type Arbitrary, fc } from "../../../../../engine/harness/suite/fast-check.ts";
-import { anyNode, episodeStart, kubectl, nodeRef, objectRef, podRef } from "../../episode.ts";
+import { anyNode, episodeStart, kubectl, nodeRef, objectRef, podRef, refOf } from "../../episode.ts";
 import { delayedWatchEvents } from "../../episodes/watch-delays.ts";
-import { IMAGES } from "../../workloads.ts";
+import { IMAGES, manifest } from "../../workloads.ts";
 import { type ClusterPart, controllerSettings, type FeatureContext, type FeatureTable, joined } from "../feature.ts";
 import { barePod, HOLD, release } from "./actions.ts";
 
@@ -39,17 +39,12 @@ function unattendedNode(name: string, zone: string) {
       ready: weighted<string | null>([1, null], [1, "True"], [4, "False"]),
       conditions: fc.subarray(CONDITIONS, { maxLength: 2 }),
     })
-    .map(({ ready, conditions }) => ({
-      apiVersion: "v1",
-      kind: "Node",
-      metadata: { name, labels: { [REGION_LABEL]: "region-1", [ZONE_LABEL]: zone } },
-      status: {
-        conditions: [
-          ...(ready === null ? [] : [{ type: "Ready", status: ready }]),
-          ...conditions.map((type) => ({ type, status: "True" })),
-        ],
-      },
-    }));
+    .map(({ ready, conditions }) => {
+      const metadata = { labels: { [REGION_LABEL]: "region-1", [ZONE_LABEL]: zone } };
+      const readiness = ready === null ? [] : [{ type: "Ready", status: ready }];
+      const status = { conditions: [...readiness, ...conditions.map((type) => ({ type, status: "True" }))] };
+      return manifest("v1", "Node", "", name, { metadata, status });
+    });
 }
 
 /**
@@ -187,11 +182,7 @@ export const NODE_FEATURES: FeatureTable = {
             system: controllerSettings({ "node-lifecycle": settings }),
             workload: objects.flatMap((node) => [
               kubectl.apply(atMs, SESSION, [node]),
-              kubectl.delete(
-                Math.min(context.chaosMs, atMs + 2 * context.graceMs),
-                SESSION,
-                nodeRef(node.metadata.name),
-              ),
+              kubectl.delete(Math.min(context.chaosMs, atMs + 2 * context.graceMs), SESSION, refOf(node)),
             ]),
           }));
       }),

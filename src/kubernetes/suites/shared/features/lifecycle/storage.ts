@@ -10,8 +10,10 @@ import { type Arbitrary, fc } from "../../../../../engine/harness/suite/fast-che
 import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
 import { oneIn } from "../../draws.ts";
 import { anyNode, episodeStart, kubectl, nodeRef, objectRef, podRef } from "../../episode.ts";
+import { withoutNulls } from "../../overlay.ts";
 import { IMAGES, storageClass } from "../../workloads.ts";
 import { type ClusterPart, controllerSettings, type FeatureContext, type FeatureTable, joined } from "../feature.ts";
+import { claimSpec } from "../scheduling/volumes.ts";
 import { type Action, barePod, deleting, inSession, patching, release, sequence, timeline } from "./actions.ts";
 import { outOfService } from "./nodes.ts";
 
@@ -46,11 +48,6 @@ function podWith(name: string, claimName: string, spec: ManifestSpec, image: str
 
 const seldom = <T>(value: Arbitrary<T>) => oneIn(6, value, undefined);
 
-/** Removes the fields that were drawn as absent. */
-function defined(fields: ManifestSpec): ManifestSpec {
-  return Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined));
-}
-
 const POOL_CLAIMS = ["pooled-1", "pooled-2", "pooled-3", "pooled-4"];
 const POOL_VOLUMES = ["pool-1", "pool-2", "pool-3", "pool-4", "pool-5", "pool-6"];
 
@@ -72,7 +69,7 @@ const poolVolume = (name: string, claimRef: ManifestSpec | undefined, annotation
       persistentVolumeReclaimPolicy: reclaimPolicy,
       tier: fc.constantFrom("fast", "slow"),
     })
-    .map(({ tier, ...spec }) => volumeOf(name, defined({ ...spec, claimRef }), { labels: { tier }, annotations }));
+    .map(({ tier, ...spec }) => volumeOf(name, withoutNulls({ ...spec, claimRef }), { labels: { tier }, annotations }));
 
 const poolClaim = (name: string, storageClassName = shared.storageClassName) =>
   fc
@@ -84,7 +81,7 @@ const poolClaim = (name: string, storageClassName = shared.storageClassName) =>
       selector: seldom(fc.constant({ matchLabels: { tier: "fast" } })),
       volumeName: seldom(fc.constantFrom(...POOL_VOLUMES)),
     })
-    .map((spec) => claimOf(name, defined(spec)));
+    .map((spec) => claimOf(name, withoutNulls(spec)));
 
 function creating(object: ManifestSpec): Action {
   return (atMs) => [kubectl.create(atMs, SESSION, [object])];
@@ -172,10 +169,9 @@ function poolClass(context: FeatureContext, name: string, provisioner: string, v
 
 /** A node shuts down, and is deleted. Just before, it gets a pod whose disk is attached, but never mounted. */
 function retiredNode({ graceMs }: FeatureContext, node: string, atMs: number): ClusterPart {
-  const resources = { requests: { storage: "1Gi" } };
   const visitor = podWith("disk-user-3", "unmounted", { nodeName: node }, IMAGES.v1);
   return {
-    objects: [claimOf("unmounted", { storageClassName: "shared-disk", accessModes: ["ReadWriteOnce"], resources })],
+    objects: [claimOf("unmounted", claimSpec("shared-disk"))],
     faults: [outage("crash", { atMs }, node, 2 * graceMs)],
     workload: [
       kubectl.create(atMs + 100, SESSION, [visitor]),
@@ -205,7 +201,12 @@ function diskHandover(context: FeatureContext) {
   const { nodes } = cast;
   return fc.tuple(fc.nat(nodes.length - 1), episodeStart(context, 2 * graceMs, 7000)).chain(([at, atMs]) => {
     const user = (name: string, nodeName: string | undefined, image: string) =>
-      podWith(name, "disk", defined({ nodeName, restartPolicy: "Never", terminationGracePeriodSeconds: 5 }), image);
+      podWith(
+        name,
+        "disk",
+        withoutNulls({ nodeName, restartPolicy: "Never", terminationGracePeriodSeconds: 5 }),
+        image,
+      );
     return fc
       .record({
         loss: nodeLoss(context, nodes[at]!, atMs),
@@ -272,11 +273,7 @@ export const STORAGE_FEATURES: FeatureTable = {
     forCluster: (context) => {
       const modes = weighted([3, "ReadWriteOnce"], [1, "ReadWriteMany"]);
       return fc.tuple(modes, reclaimPolicy, attachSettings).chain(([mode, policy, system]) => {
-        const claim = claimOf("disk", {
-          storageClassName: "shared-disk",
-          accessModes: [mode],
-          resources: { requests: { storage: "1Gi" } },
-        });
+        const claim = claimOf("disk", { ...claimSpec("shared-disk"), accessModes: [mode] });
         const changes = seldom(
           timeline(context, SESSION, fc.constantFrom(deleting(claimRef("disk")), creating(claim)), 3),
         );
@@ -298,7 +295,7 @@ export const STORAGE_FEATURES: FeatureTable = {
       reclaimPolicy.chain((persistentVolumeReclaimPolicy) => {
         const common = { storageClassName: "by-hand", accessModes: ["ReadWriteOnce"] };
         const volume = volumeOf("by-hand", { ...common, capacity: { storage: "1Gi" }, persistentVolumeReclaimPolicy });
-        const claim = claimOf("by-hand", { ...common, resources: { requests: { storage: "1Gi" } } });
+        const claim = claimOf("by-hand", claimSpec("by-hand"));
         const ref = volumeRef("by-hand");
         const action = fc.constantFrom<Action>(
           creating(claim),
