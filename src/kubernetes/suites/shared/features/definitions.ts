@@ -35,8 +35,8 @@ const release = patching(objectRef("locks.example.com", "default", "held"), { me
  * garbage collector while a finalizer blocks one of its objects.
  */
 export function competingDefinitions(context: FeatureContext): Arbitrary<ClusterPart> {
-  return fc
-    .tuple(episodeStart(context, 12_000), fc.constantFrom([abandon, release], [abandon, release], [rename, abandon]))
-    .chain(([atMs, actions]) => sequence(atMs, SESSION, [addRival, ...actions]))
-    .map((workload) => ({ objects: [rival("Lock"), lock("free", []), lock("held", [HOLD])], workload }));
+  const endings = fc.constantFrom([abandon, release], [abandon, release], [rename, abandon]);
+  const actions = endings.map((ending) => [addRival, ...ending]);
+  const objects = [rival("Lock"), lock("free", []), lock("held", [HOLD])];
+  return sequence(episodeStart(context, 12_000), SESSION, actions).map((workload) => ({ objects, workload }));
 }

@@ -56,10 +56,8 @@ function changingDefinition(context: FeatureContext): Arbitrary<ClusterPart> {
   const definition = objectRef("customresourcedefinitions.apiextensions.k8s.io", "", "gadgets.example.com");
   const define: Action = (atMs) => [kubectl.apply(atMs, SESSION, [definitionOf("Gadget"), gadget])];
   const remove = deleting(definition, { wait: true });
-  return fc
-    .tuple(episodeStart(context, 12_000), fc.constantFrom([define], [define, remove, define]))
-    .chain(([atMs, actions]) => sequence(atMs, SESSION, actions))
-    .map((workload) => ({ workload }));
+  const actions = fc.constantFrom([define], [define, remove, define]);
+  return sequence(episodeStart(context, 12_000), SESSION, actions).map((workload) => ({ workload }));
 }
 
 /** A separate namespace for these features, so that the quotas of other features do not apply. */

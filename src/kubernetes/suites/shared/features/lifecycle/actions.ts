@@ -50,15 +50,17 @@ export function inSession(session: number, operations: readonly ClusterOperation
  */
 const gapMs = fc.constantFrom(0, 5, 30, 300, 1000, 1000, 2500, 5000);
 
-/** Generates the operations of these actions, in order and with random gaps, starting at `startMs`. */
-export function sequence(startMs: number, session: number, actions: readonly Action[]) {
-  return fc.tuple(...actions.map(() => gapMs)).map((gaps) => {
-    let atMs = startMs;
-    return actions.flatMap((act, i) => {
-      atMs += gaps[i]!;
-      return inSession(session, act(atMs));
-    });
-  });
+/** Generates a start time and a list of actions, and gives their operations in order and with random gaps. */
+export function sequence(start: Arbitrary<number>, session: number, actions: Arbitrary<readonly Action[]>) {
+  return fc.tuple(start, actions).chain(([startMs, drawn]) =>
+    fc.tuple(...drawn.map(() => gapMs)).map((gaps) => {
+      let atMs = startMs;
+      return drawn.flatMap((act, i) => {
+        atMs += gaps[i]!;
+        return inSession(session, act(atMs));
+      });
+    }),
+  );
 }
 
 /**
@@ -66,8 +68,7 @@ export function sequence(startMs: number, session: number, actions: readonly Act
  * start time.
  */
 export function timeline(context: ClusterEpisodeContext, session: number, action: Arbitrary<Action>, count: number) {
-  const actions = listOf(action, Math.ceil(count / 2), count);
-  return fc.tuple(episodeStart(context, count * 1500), actions).chain(([atMs, all]) => sequence(atMs, session, all));
+  return sequence(episodeStart(context, count * 1500), session, listOf(action, Math.ceil(count / 2), count));
 }
 
 const OF_MANAGER = PERTURBATION_KINDS.filter((kind) => kind !== "nodeRestart" && kind !== "runtimeRestart");

@@ -156,7 +156,7 @@ export function family(context: FeatureContext, name: string, draw = anyMember):
         .record({
           owners: fc.tuple(...members.map((_, at) => ownersFor(members, at))),
           held: fc.tuple(...members.map(() => weighted([2, false], [1, true]))),
-          changes: actions.chain((drawn) => sequence(atMs + 1, SESSION, drawn)),
+          changes: sequence(fc.constant(atMs + 1), SESSION, actions),
           view: viewFaults(context, atMs),
           rival: oneIn(4, rivalOf(context, members), null),
         })
@@ -189,10 +189,8 @@ function strays(context: FeatureContext): Arbitrary<ClusterPart> {
     member("v1", "ConfigMap", "kube-public", "stray"),
   ];
   const creations = members.map(({ manifest }) => applying(overlay(manifest, { metadata: { ownerReferences } })));
-  return fc
-    .tuple(episodeStart(context), fc.shuffledSubarray(creations, { minLength: 2 }))
-    .chain(([atMs, drawn]) => sequence(atMs, SESSION, drawn))
-    .map((workload) => ({ workload }));
+  const actions = fc.shuffledSubarray(creations, { minLength: 2 });
+  return sequence(episodeStart(context), SESSION, actions).map((workload) => ({ workload }));
 }
 
 /** Features of owners, dependents and finalizers. */

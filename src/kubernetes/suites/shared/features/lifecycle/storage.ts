@@ -130,10 +130,10 @@ function restoredVolume(context: FeatureContext, claim: string): Arbitrary<Clust
 function claimLife(context: FeatureContext, name: string): Arbitrary<ClusterPart> {
   const creation = poolClaim(name).map(creating);
   const removal = deleting(claimRef(name));
-  return fc
-    .tuple(episodeStart(context, context.chaosMs), creation, creation, fc.integer({ min: 1, max: 3 }))
-    .chain(([atMs, first, second, steps]) => sequence(atMs, SESSION, [first, removal, second].slice(0, steps)))
-    .map((workload) => ({ workload }));
+  const actions = fc
+    .tuple(creation, creation, fc.integer({ min: 1, max: 3 }))
+    .map(([first, second, steps]) => [first, removal, second].slice(0, steps));
+  return sequence(episodeStart(context, context.chaosMs), SESSION, actions).map((workload) => ({ workload }));
 }
 
 /** A pod uses a claim: for a long time or until it completes, perhaps without the scheduler. Both are deleted. */

@@ -49,9 +49,7 @@ export const DEPENDENCY_FEATURES: FeatureTable = {
             .record({
               reference: fc.constantFrom(...references(kind, name, optional)),
               objects: fc.constantFrom([], [withKey("other")], [withKey(KEY)]),
-              workload: fc
-                .tuple(episodeStart(context, 10_000), actions)
-                .chain(([atMs, drawn]) => sequence(atMs, SESSION, drawn)),
+              workload: sequence(episodeStart(context, 10_000), SESSION, actions),
             })
             .map(({ reference, ...part }) => ({ ...reference, ...part }));
         }),
@@ -78,10 +76,8 @@ export const DEPENDENCY_FEATURES: FeatureTable = {
               return applying(barePod({ name }, { nodeName, ...containers, ...(hostNetwork && { hostNetwork }) }));
             });
         const removal = fc.constant(deleting(podRef("port-1")));
-        return fc
-          .tuple(episodeStart(context, 10_000), creation("port-1"), creation("port-2"), removal, creation("port-3"))
-          .chain(([atMs, ...actions]) => sequence(atMs, SESSION, actions))
-          .map((workload) => ({ workload }));
+        const actions = fc.tuple(creation("port-1"), creation("port-2"), removal, creation("port-3"));
+        return sequence(episodeStart(context, 10_000), SESSION, actions).map((workload) => ({ workload }));
       }),
   },
 };
