@@ -2,13 +2,13 @@ import { ZONE_LABEL } from "../../../../models/machinery/well-known.ts";
 import { episodeGenerator, outage } from "../../../engine/generators/episode.ts";
 import { fc } from "../../../engine/harness/suite/fast-check.ts";
 import type { Fault } from "../../../engine/simulator/faults.ts";
-import type { ClusterOperation } from "../../cluster/scenario/operations.ts";
 import {
   anyOf,
   drawEpisode,
   EMPTY_EPISODE,
   type EpisodeGenerator,
   episodeStart,
+  firstPodOf,
   kubectl,
   nodeRef,
   objectRef,
@@ -37,14 +37,10 @@ const scaleToZero: EpisodeGenerator<NetworkEpisodeContext> = (context) =>
     times: fc.integer({ min: 1, max: 2 }),
     session,
   }).map(({ atMs, backend: { resource, name, replicas }, durationMs, times, session }) => {
-    const workload: ClusterOperation[] = [];
-    const scale = (at: number, to: number) =>
-      workload.push(kubectl.scale(at, session, objectRef(resource, NAMESPACE, name), to));
-    for (let i = 0; i < times; i++) {
-      scale(atMs + i * 2 * durationMs, 0);
-      scale(atMs + (i * 2 + 1) * durationMs, Math.max(1, replicas));
-    }
-    return { workload };
+    const scale = (step: number, to: number) =>
+      kubectl.scale(atMs + step * durationMs, session, objectRef(resource, NAMESPACE, name), to);
+    const rounds = Array.from({ length: times }, (_, i) => [scale(2 * i, 0), scale(2 * i + 1, Math.max(1, replicas))]);
+    return { workload: rounds.flat() };
   });
 
 /** A service changes under traffic: its selector, its ports, its type or its policies. */
@@ -115,15 +111,12 @@ const serviceRecreated: EpisodeGenerator<NetworkEpisodeContext> = (context) =>
     plan: fc.constantFrom(...context.services),
     afterMs: fc.constantFrom(1, 200, 1500, 5000),
     session,
-  }).map(({ atMs, plan, afterMs, session }) => {
-    const ref = { resource: "services", namespace: NAMESPACE, name: plan.name };
-    return {
-      workload: [
-        kubectl.delete(atMs, session, ref, { wait: true }),
-        kubectl.apply(atMs + afterMs, session, [serviceManifest(plan)]),
-      ],
-    };
-  });
+  }).map(({ atMs, plan, afterMs, session }) => ({
+    workload: [
+      kubectl.delete(atMs, session, objectRef("services", NAMESPACE, plan.name), { wait: true }),
+      kubectl.apply(atMs + afterMs, session, [serviceManifest(plan)]),
+    ],
+  }));
 
 /** Pods of a service are deleted, or lose the label that the service selects. */
 const podsRemoved: EpisodeGenerator<NetworkEpisodeContext> = (context) =>
@@ -136,14 +129,12 @@ const podsRemoved: EpisodeGenerator<NetworkEpisodeContext> = (context) =>
     relabel: fc.boolean(),
     session,
   }).map(({ atMs, backend, times, everyMs, grace, relabel, session }) => {
-    const workload = Array.from({ length: times }, (_, i): ClusterOperation => {
-      const ref = { resource: "pods", namespace: NAMESPACE, name: `${backend.name}-*` };
-      const at = { atMs: atMs + i * everyMs, session, ...ref };
-      return relabel
-        ? { kind: "label", ...at, values: { app: "nobody" } }
-        : { kind: "delete", ...at, wait: false, ...(grace === undefined ? {} : { gracePeriodSeconds: grace }) };
-    });
-    return { workload };
+    const pod = firstPodOf({ name: backend.name, namespace: NAMESPACE });
+    const remove = (at: number) =>
+      relabel
+        ? kubectl.label(at, session, pod, { app: "nobody" })
+        : kubectl.delete(at, session, pod, grace === undefined ? {} : { gracePeriodSeconds: grace });
+    return { workload: Array.from({ length: times }, (_, i) => remove(atMs + i * everyMs)) };
   });
 
 /** A proxy dies and restarts, or its node has a power failure, at any time or while the proxy writes its rules. */

@@ -55,12 +55,7 @@ export class Identities {
     if (shape === undefined) {
       const own: number[] = [];
       const long = this.#fields(object, own, depth === 0 || "metadata" in object ? REMEMBERED_DEPTH : depth);
-      let text = this.#names.get(long);
-      if (text === undefined) {
-        text = `#${this.#names.size.toString(36)}`;
-        this.#names.set(long, text);
-      }
-      shape = { text, versions: own };
+      shape = { text: this.#names.getOrInsert(long, `#${this.#names.size.toString(36)}`), versions: own };
       this.#shapes.set(object, shape);
     }
     for (let i = 0; i < shape.versions.length; i++) versions.push(shape.versions[i]!);

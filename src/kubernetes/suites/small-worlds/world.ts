@@ -142,16 +142,14 @@ export class World implements TransitionSystem<WorldState> {
   }
 
   pending(state: WorldState): string | null {
-    if (!this.#pending.has(state)) {
+    return this.#pending.getOrInsertComputed(state, () => {
       const { store, until, skewUs, silent } = state;
       // Time passes even if no controller waits for it.
       const now = this.#actionsOf(state).size === 0 ? until : state.now;
       const ofGoal = () =>
         this.spec.goal?.((resource) => objectsOf(store, resource), { wall: now + skewUs, silent }) ?? null;
-      const pending = this.#judge.pending(store, now, silent) ?? ofGoal() ?? this.#missedWork(state);
-      this.#pending.set(state, pending ?? writingOf(state));
-    }
-    return this.#pending.get(state)!;
+      return this.#judge.pending(store, now, silent) ?? ofGoal() ?? this.#missedWork(state) ?? writingOf(state);
+    });
   }
 
   /**
@@ -191,11 +189,8 @@ export class World implements TransitionSystem<WorldState> {
   }
 
   #serve(store: Store, request: ApiRequest, wall: Micros, user: string): Served {
-    const known = this.#served.get(store) ?? new Map<string, Served>();
-    this.#served.set(store, known);
-    const key = user + wall + JSON.stringify(request);
-    let served = known.get(key);
-    if (served === undefined) {
+    const known = this.#served.getOrInsertComputed(store, () => new Map());
+    return known.getOrInsertComputed(user + wall + JSON.stringify(request), () => {
       const { changes, response, store: after } = this.#api.serve(store, request, wall, user);
       const options = "options" in request ? request.options : null;
       const status = response.kind === "status" ? response.status.message : null;
@@ -207,10 +202,8 @@ export class World implements TransitionSystem<WorldState> {
             this.spec.invariant?.((resource) => objectsOf(after, resource)) ??
             null,
         );
-      served = { store: after, changes, response, violation: this.#violations.get(identity) ?? null };
-      known.set(key, served);
-    }
-    return served;
+      return { store: after, changes, response, violation: this.#violations.get(identity) ?? null };
+    });
   }
 
   /** Makes a user's requests. Returns whether they have changed anything. */

@@ -132,11 +132,8 @@ const deletedTwice: EpisodeGenerator = (context) =>
     afterMs: fc.integer({ min: 10, max: 900 }),
     deletesOwner: fc.boolean(),
   }).map(({ atMs, plan, ordinal, first, second, propagations, afterMs, deletesOwner }) => {
-    const pod = {
-      kind: "delete",
-      ...objectRef("pods", plan.namespace, `${plan.name}-${ordinal}`),
-      wait: false,
-    } as const;
+    const ref = objectRef("pods", plan.namespace, `${plan.name}-${ordinal}`);
+    const pod = { kind: "delete", ...ref, wait: false } as const;
     const all = { kind: "delete", ...workloadRef(plan) } as const;
     const ofPod = [
       { ...pod, atMs, session: 1, gracePeriodSeconds: first },

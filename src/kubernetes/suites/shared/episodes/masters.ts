@@ -188,10 +188,10 @@ export const badRollout: EpisodeGenerator = (context) =>
     const ref = workloadRef(plan);
     const at = { session: 1, ...ref };
     const workload: ClusterOperation[] = [
-      { kind: "setImage", atMs, ...at, container: "*", image },
+      kubectl.setImage(atMs, 1, ref, image),
       undo && !paused
         ? { kind: "rolloutUndo", atMs: atMs + durationMs, ...at, toRevision: 0 }
-        : { kind: "setImage", atMs: atMs + durationMs, ...at, container: "*", image: IMAGES.v1 },
+        : kubectl.setImage(atMs + durationMs, 1, ref, IMAGES.v1),
     ];
     if (paused && plan.kind === "Deployment")
       workload.push(

@@ -22,7 +22,7 @@ import {
 import { tenant } from "./admission/tenant.ts";
 import { WATCH_FEATURES } from "./admission/watches.ts";
 import { rivalWriters } from "./admission/writers.ts";
-import type { ClusterPart, FeatureContext, FeatureTable } from "./feature.ts";
+import type { ClusterPart, Feature, FeatureContext, FeatureTable } from "./feature.ts";
 import { SECURITY_FEATURES } from "./security.ts";
 
 /**
@@ -31,6 +31,13 @@ import { SECURITY_FEATURES } from "./security.ts";
 function nearAllPods({ plans, cast }: FeatureContext): readonly number[] {
   const pods = sumBy(plans, ({ kind, replicas }) => (kind === "DaemonSet" ? cast.nodes.length : replicas));
   return [pods - 1, pods, pods + 1, pods + 2, pods + 20];
+}
+
+/** Returns a feature that gives the workloads a changing quota, with some of the amounts that `choicesIn` lists. */
+function teamQuota(weight: number, choicesIn: (context: FeatureContext) => Parameters<typeof someAmounts>[0]): Feature {
+  const forCluster = (context: FeatureContext) =>
+    changingQuota(context, ["default", "team"], someAmounts(choicesIn(context)));
+  return { weight, groups: ["quota"], forCluster };
 }
 
 function settings(apiServer: Arbitrary<object>): Arbitrary<ClusterPart> {
@@ -122,32 +129,16 @@ function immutableFields(context: FeatureContext): Arbitrary<ClusterPart> {
 
 /** Features of the API server and its admission plugins. */
 export const ADMISSION_FEATURES: FeatureTable = {
-  podQuota: {
-    weight: 0.5,
-    groups: ["quota"],
-    forCluster: (context) => changingQuota(context, ["default", "team"], someAmounts({ pods: nearAllPods(context) })),
-  },
-  computeQuota: {
-    weight: 0.3,
-    groups: ["quota"],
-    forCluster(context) {
-      const times = (amount: number, unit: string) => nearAllPods(context).map((pods) => `${pods * amount}${unit}`);
-      const hard = someAmounts({ "requests.cpu": times(100, "m"), memory: times(64, "Mi") });
-      return changingQuota(context, ["default", "team"], hard);
-    },
-  },
-  objectQuota: {
-    weight: 0.3,
-    groups: ["quota"],
-    forCluster(context) {
-      const hard = someAmounts({
-        "count/replicasets.apps": [2, 4, 8],
-        persistentvolumeclaims: [2, 5],
-        "requests.storage": ["3Gi", "8Gi"],
-      });
-      return changingQuota(context, ["default", "team"], hard);
-    },
-  },
+  podQuota: teamQuota(0.5, (context) => ({ pods: nearAllPods(context) })),
+  computeQuota: teamQuota(0.3, (context) => {
+    const times = (amount: number, unit: string) => nearAllPods(context).map((pods) => `${pods * amount}${unit}`);
+    return { "requests.cpu": times(100, "m"), memory: times(64, "Mi") };
+  }),
+  objectQuota: teamQuota(0.3, () => ({
+    "count/replicasets.apps": [2, 4, 8],
+    persistentvolumeclaims: [2, 5],
+    "requests.storage": ["3Gi", "8Gi"],
+  })),
   scopedQuota: {
     weight: 0.3,
     forCluster: (context) =>

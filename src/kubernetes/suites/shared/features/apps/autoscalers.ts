@@ -1,5 +1,5 @@
 import { merged, weighted } from "../../../../../engine/generators/arbitrary.ts";
-import { fc } from "../../../../../engine/harness/suite/fast-check.ts";
+import { type Arbitrary, fc } from "../../../../../engine/harness/suite/fast-check.ts";
 import type { ManifestSpec } from "../../../../cluster/scenario/schema.ts";
 import type { WorkloadPlan } from "../../../../cluster/scenario/workload-plan.ts";
 import { listOf, mixture } from "../../draws.ts";
@@ -55,16 +55,18 @@ const metric = mixture(
   ],
 );
 
-const policy = fc.oneof(
-  fc.record({ type: fc.constant("Pods"), value: fc.integer({ min: 1, max: 2 }), periodSeconds: seconds(1, 8) }),
-  fc.record({ type: fc.constant("Percent"), value: fc.constantFrom(10, 50, 100), periodSeconds: seconds(1, 8) }),
-);
+/** Generates one or two scaling policies, each of which limits the pods or the percentage of a step. */
+function policiesOf(pods: Arbitrary<number>, percent: Arbitrary<number>, periodSeconds: Arbitrary<number>) {
+  const policy = (type: string, value: Arbitrary<number>) =>
+    fc.record({ type: fc.constant(type), value, periodSeconds });
+  return listOf(fc.oneof(policy("Pods", pods), policy("Percent", percent)), 1, 2);
+}
 
 const rules = fc.record(
   {
     stabilizationWindowSeconds: seconds(0, 8),
     selectPolicy: weighted([3, "Max"], [3, "Min"], [1, "Disabled"]),
-    policies: listOf(policy, 1, 2),
+    policies: policiesOf(fc.integer({ min: 1, max: 2 }), fc.constantFrom(10, 50, 100), seconds(1, 8)),
     tolerance: fc.constantFrom("0.02", "0.2"),
   },
   { requiredKeys: [] },
@@ -96,14 +98,7 @@ const settings = fc.record({
 export const slowRules = fc.record({
   stabilizationWindowSeconds: fc.constant(0),
   selectPolicy: fc.constantFrom("Max", "Min"),
-  policies: listOf(
-    fc.oneof(
-      fc.record({ type: fc.constant("Pods"), value: fc.constantFrom(1, 1, 2), periodSeconds: seconds(3, 12) }),
-      fc.record({ type: fc.constant("Percent"), value: fc.constantFrom(10, 34, 50), periodSeconds: seconds(3, 12) }),
-    ),
-    1,
-    2,
-  ),
+  policies: policiesOf(fc.constantFrom(1, 1, 2), fc.constantFrom(10, 34, 50), seconds(3, 12)),
 });
 
 export const SIDECAR = {

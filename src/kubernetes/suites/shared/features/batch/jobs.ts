@@ -8,7 +8,13 @@ import { listOf } from "../../draws.ts";
 import { episodeStart, firstPodOf, kubectl, objectRef, session, workloadRef } from "../../episode.ts";
 import { delayedWatchEvents } from "../../episodes/watch-delays.ts";
 import { IMAGES, manifest, manifestsOf } from "../../workloads.ts";
-import { controllerSettings, type FeatureContext, type FeatureTable, setting } from "../feature.ts";
+import {
+  controllerSettings,
+  type FeatureContext,
+  type FeatureTable,
+  setting,
+  type WorkloadFeature,
+} from "../feature.ts";
 import { jobRef, pauseMs, specChanges, suspensions, whileJobsRun } from "./changes.ts";
 import { anyRule, withTimeouts } from "./disturbances.ts";
 import { JOB_FAULT_FEATURES } from "./job-faults.ts";
@@ -90,21 +96,8 @@ export const JOB_FEATURES: FeatureTable = {
       }));
     },
   },
-  backoffLimit: {
-    kinds: JOBS,
-    weight: 0.8,
-    forWorkload(plan, context) {
-      const limit = fc.record({ backoffLimit: int(0, 3) });
-      return withChanges(plan, context, limit, listOf(limit, 0, 1));
-    },
-  },
-  jobDeadline: {
-    kinds: JOBS,
-    forWorkload(plan, context) {
-      const deadline = fc.record({ activeDeadlineSeconds: fc.constantFrom(0, 1, 2, 3, 4, 5, 7, 10, 15) });
-      return withChanges(plan, context, deadline, listOf(deadline, 0, 1));
-    },
-  },
+  backoffLimit: changingField(0.8, fc.record({ backoffLimit: int(0, 3) }), 1),
+  jobDeadline: changingField(1, fc.record({ activeDeadlineSeconds: fc.constantFrom(0, 1, 2, 3, 4, 5, 7, 10, 15) }), 1),
   // Nothing happens to its pods, so only the deadline can wake the controller.
   overrunningJob: {
     kinds: JOBS,
@@ -187,14 +180,7 @@ export const JOB_FEATURES: FeatureTable = {
     weight: 0.7,
     forWorkload: () => fc.constant({ job: { podReplacementPolicy: "Failed" } }),
   },
-  timeToLive: {
-    kinds: JOBS,
-    weight: 1.2,
-    forWorkload(plan, context) {
-      const ttl = fc.record({ ttlSecondsAfterFinished: fc.constantFrom(0, 1, 3, 6, 10) });
-      return withChanges(plan, context, ttl, listOf(ttl, 0, 2));
-    },
-  },
+  timeToLive: changingField(1.2, fc.record({ ttlSecondsAfterFinished: fc.constantFrom(0, 1, 3, 6, 10) }), 2),
   managedBy: {
     kinds: JOBS,
     weight: 0.25,
@@ -242,6 +228,12 @@ function withChanges(
   changes: Arbitrary<readonly ManifestSpec[]>,
 ) {
   return fc.record({ job, workload: specChanges(context, jobRef(plan), changes) });
+}
+
+/** Returns a feature that sets a field of a Job's spec, and later draws it again up to `changesMax` times. */
+function changingField(weight: number, field: Arbitrary<ManifestSpec>, changesMax: number): WorkloadFeature {
+  const changes = listOf(field, 0, changesMax);
+  return { kinds: JOBS, weight, forWorkload: (plan, context) => withChanges(plan, context, field, changes) };
 }
 
 /**
