@@ -31,9 +31,15 @@ edits:
     find: 'type: "updated", key, old, object });'
     replace: 'type: "updated", key, old, object, isFromList: old.metadata.resourceVersion !== object.metadata.resourceVersion });'
   - file: models/controllers/deployment/observe.ts
-    find: "setChanged(turn, event);"
+    find: 'import type { DeploymentTurn } from "./types.ts";'
     replace: |-
-      setChanged(turn, event);
+      import type { DeploymentTurn } from "./types.ts";
+      import { controllerOf } from "../../machinery/meta.ts";
+      import { enqueueMatching } from "../shared/owners.ts";
+  - file: models/controllers/deployment/observe.ts
+    find: "dependentChanged(turn, DEPLOYMENTS, event);"
+    replace: |-
+      dependentChanged(turn, DEPLOYMENTS, event);
             if (event.isFromList && controllerOf(event.old!) === null) enqueueMatching(turn, DEPLOYMENTS.resource, event.old!);
   - file: models/controllers/replicaset/observe.ts
     find: 'import type { ReplicaSetTurn } from "./types.ts";'

@@ -14,6 +14,12 @@ scenario: scenarios/control-plane/claim-orphaned-behind-a-stale-cache.yaml
 # the set is deleted before that, the claim stays despite whenDeleted: Delete. The fix queues the sets when a claim loses its owner.
 edits:
   - file: models/controllers/statefulset/observe.ts
+    find: 'import type { StatefulSetTurn } from "./types.ts";'
+    replace: |-
+      import type { StatefulSetTurn } from "./types.ts";
+      import { controllerOf } from "../../machinery/meta.ts";
+      import { enqueueMatching } from "../shared/owners.ts";
+  - file: models/controllers/statefulset/observe.ts
     find: |2
         else if (event.resource === "pods") podChanged(turn, event);
     replace: |2

@@ -20,8 +20,8 @@ scenario: scenarios/control-plane/name-taken-by-a-predecessor.yaml
 edits:
   - file: models/controllers/statefulset/observe.ts
     find: |2
-        const pod = object as Pod;
+        const pod = event.object as Pod;
     replace: |2
-        const pod = object as Pod;
-        const namesake = type === "deleted" && turn.view("statefulsets").byKey(keyOf(pod).replace(/-\d+$/, ""));
+        const pod = event.object as Pod;
+        const namesake = event.type === "deleted" && turn.view("statefulsets").byKey(keyOf(pod).replace(/-\d+$/, ""));
         if (namesake) turn.enqueue(keyOf(namesake));

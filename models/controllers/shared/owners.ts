@@ -3,8 +3,10 @@
  */
 import type { ResourceName } from "../../machinery/api.ts";
 import { ORPHAN_PREFIX } from "../../machinery/client/indexers.ts";
+import type { InformerEvent } from "../../machinery/client/types.ts";
+import { deepEqual } from "../../machinery/equality.ts";
 import type { KubeObject, LabelSelector, OwnerReference, StringMap } from "../../machinery/kinds/index.ts";
-import { keyFor, keyOf } from "../../machinery/meta.ts";
+import { controllerOf, isDeleting, keyFor, keyOf } from "../../machinery/meta.ts";
 import { matchesLabels, selectorOfOwner } from "../../machinery/selectors.ts";
 import type { ControllerTurn } from "../controller.ts";
 
@@ -21,7 +23,7 @@ export type Owner = KubeObject & { readonly spec: { readonly selector?: LabelSel
  * and an object with its name and UID exists (resolveControllerRef).
  */
 export function resolveOwner<O extends Owner>(
-  turn: ControllerTurn<unknown, unknown>,
+  turn: ControllerTurn,
   of: OwnerKind,
   namespace: string | undefined,
   { kind, name, uid }: OwnerReference,
@@ -33,7 +35,7 @@ export function resolveOwner<O extends Owner>(
 
 /** The owners whose selector matches an object. */
 export function ownersMatching<O extends Owner>(
-  turn: ControllerTurn<unknown, unknown>,
+  turn: ControllerTurn,
   resource: ResourceName,
   { metadata }: KubeObject,
 ): readonly O[] {
@@ -44,12 +46,45 @@ export function ownersMatching<O extends Owner>(
 }
 
 /** Enqueues the owners that may adopt an object. */
-export function enqueueMatching(
-  turn: ControllerTurn<unknown, unknown>,
-  resource: ResourceName,
-  object: KubeObject,
-): void {
+export function enqueueMatching(turn: ControllerTurn, resource: ResourceName, object: KubeObject): void {
   for (const owner of ownersMatching(turn, resource, object)) turn.enqueue(keyOf(owner));
+}
+
+/** Returns the cached owner of this kind that controls an object, or null. */
+export function controllingOwner<O extends Owner>(turn: ControllerTurn, of: OwnerKind, object: KubeObject): O | null {
+  const controller = controllerOf(object);
+  return controller === null ? null : resolveOwner<O>(turn, of, object.metadata.namespace, controller);
+}
+
+/** Enqueues the owner that controls an object, and returns that owner, or null if there is none. */
+export function enqueueOwner<O extends Owner>(turn: ControllerTurn, of: OwnerKind, object: KubeObject): O | null {
+  const owner = controllingOwner<O>(turn, of, object);
+  if (owner !== null) turn.enqueue(keyOf(owner));
+  return owner;
+}
+
+/**
+ * Enqueues the owners that the event of a dependent concerns: its former and its present controller, or those that may
+ * adopt it. Returns its present controller, or null if the event counts as a deletion or changes nothing.
+ */
+export function dependentChanged<O extends Owner>(
+  turn: ControllerTurn,
+  of: OwnerKind,
+  { type, old, object }: InformerEvent,
+): O | null {
+  if (type === "deleted" || (type === "added" && isDeleting(object))) {
+    enqueueOwner(turn, of, object);
+    return null;
+  }
+  if (type === "resync" || (old !== null && old.metadata.resourceVersion === object.metadata.resourceVersion))
+    return null;
+  const controller = controllerOf(object);
+  const handedOver = old !== null && !deepEqual(controllerOf(old), controller);
+  if (handedOver) enqueueOwner(turn, of, old);
+  if (controller !== null) return enqueueOwner<O>(turn, of, object);
+  if (old === null || handedOver || !deepEqual(old.metadata.labels, object.metadata.labels))
+    enqueueMatching(turn, of.resource, object);
+  return null;
 }
 
 /**
@@ -57,7 +92,7 @@ export function enqueueMatching(
  * (FilterPodsByOwner).
  */
 export function ownOrOrphans<O extends KubeObject>(
-  turn: ControllerTurn<unknown, unknown>,
+  turn: ControllerTurn,
   resource: ResourceName,
   { metadata }: KubeObject,
 ): readonly O[] {

@@ -15,7 +15,7 @@ import type { Pod } from "../../machinery/kinds/index.ts";
 import { controllerOf, isDeleting, keyOf } from "../../machinery/meta.ts";
 import { isPodReady } from "../../machinery/pods.ts";
 import type { ControllerTurn } from "../controller.ts";
-import { enqueueMatching, type Owner, type OwnerKind, resolveOwner } from "./owners.ts";
+import { controllingOwner, enqueueMatching, enqueueOwner, type Owner, type OwnerKind } from "./owners.ts";
 
 type Turn = ControllerTurn<{ readonly expectations: Expectations }, unknown>;
 type PodSet = Owner & { readonly spec: { readonly minReadySeconds?: number } };
@@ -51,12 +51,11 @@ function podAdded(turn: Turn, of: PodSetKind, pod: Pod): void {
     podDeleted(turn, of, pod);
     return;
   }
-  const controller = controllerOf(pod);
-  if (controller === null) {
+  if (controllerOf(pod) === null) {
     enqueueMatching(turn, of.resource, pod);
     return;
   }
-  const set = resolveOwner(turn, of, pod.metadata.namespace, controller);
+  const set = controllingOwner(turn, of, pod);
   if (set === null) return;
   const key = keyOf(set);
   turn.state = { ...turn.state, expectations: creationObserved(turn.state.expectations, key) };
@@ -72,30 +71,23 @@ function podUpdated(turn: Turn, of: PodSetKind, old: Pod, pod: Pod): void {
     if (relabelled && of.looksAtOldLabels) podDeleted(turn, of, old);
     return;
   }
-  const before = controllerOf(old);
   const controller = controllerOf(pod);
-  const handedOver = !deepEqual(before, controller);
-  if (handedOver && before !== null) {
-    const set = resolveOwner(turn, of, old.metadata.namespace, before);
-    if (set !== null) turn.enqueue(keyOf(set));
-  }
+  const handedOver = !deepEqual(controllerOf(old), controller);
+  if (handedOver) enqueueOwner(turn, of, old);
   if (controller === null) {
     if (relabelled || handedOver) enqueueMatching(turn, of.resource, pod);
     return;
   }
-  const set = resolveOwner<PodSet>(turn, of, pod.metadata.namespace, controller);
+  const set = enqueueOwner<PodSet>(turn, of, pod);
   if (set === null) return;
-  turn.enqueue(keyOf(set));
   const minReadySeconds = set.spec.minReadySeconds ?? 0;
   if (minReadySeconds > 0 && !isPodReady(old) && isPodReady(pod))
     turn.enqueueAfter(keyOf(set), (minReadySeconds + (of.avoidsSkew ? 1 : 0)) * 1_000_000);
 }
 
 function podDeleted(turn: Turn, of: PodSetKind, pod: Pod): void {
-  const controller = controllerOf(pod);
   // "No controller should care about orphans being deleted."
-  if (controller === null) return;
-  const set = resolveOwner(turn, of, pod.metadata.namespace, controller);
+  const set = controllingOwner(turn, of, pod);
   if (set === null) return;
   const key = keyOf(set);
   const observed = of.countsAnyDeletion ? anyDeletionObserved : deletionObserved;

@@ -1,9 +1,8 @@
 import type { InformerEvent } from "../../machinery/client/types.ts";
-import { deepEqual } from "../../machinery/equality.ts";
-import type { OwnerReference, Pod, StatefulSet } from "../../machinery/kinds/index.ts";
-import { controllerOf, isDeleting, keyOf } from "../../machinery/meta.ts";
+import type { Pod, StatefulSet } from "../../machinery/kinds/index.ts";
+import { keyOf } from "../../machinery/meta.ts";
 import { isPodReady } from "../../machinery/pods.ts";
-import { enqueueMatching, type OwnerKind, resolveOwner } from "../shared/owners.ts";
+import { dependentChanged, type OwnerKind } from "../shared/owners.ts";
 import type { StatefulSetTurn } from "./types.ts";
 
 const STATEFUL_SETS: OwnerKind = { kind: "StatefulSet", resource: "statefulsets" };
@@ -17,31 +16,11 @@ export function observe(turn: StatefulSetTurn, event: InformerEvent): void {
   else if (event.resource === "pods") podChanged(turn, event);
 }
 
-function podChanged(turn: StatefulSetTurn, { type, old, object }: InformerEvent): void {
-  const pod = object as Pod;
-  if (type === "resync") return;
-  const controller = controllerOf(pod);
-  if (type === "deleted" || (type === "added" && isDeleting(pod))) {
-    if (controller !== null) enqueueOwner(turn, pod, controller);
-    return;
-  }
-  if (old !== null && old.metadata.resourceVersion === pod.metadata.resourceVersion) return;
-  const before = old === null ? null : controllerOf(old);
-  const handedOver = old !== null && !deepEqual(before, controller);
-  if (handedOver && before !== null) enqueueOwner(turn, old as Pod, before);
-  if (controller !== null) {
-    const set = enqueueOwner(turn, pod, controller);
-    const minReadySeconds = set?.spec.minReadySeconds ?? 0;
-    if (set !== null && minReadySeconds > 0 && old !== null && !isPodReady(old as Pod) && isPodReady(pod))
-      turn.enqueueAfter(keyOf(set), minReadySeconds * 1_000_000);
-    return;
-  }
-  if (old === null || handedOver || !deepEqual(old.metadata.labels, pod.metadata.labels))
-    enqueueMatching(turn, STATEFUL_SETS.resource, pod);
-}
-
-function enqueueOwner(turn: StatefulSetTurn, { metadata }: Pod, controller: OwnerReference): StatefulSet | null {
-  const set = resolveOwner<StatefulSet>(turn, STATEFUL_SETS, metadata.namespace, controller);
-  if (set !== null) turn.enqueue(keyOf(set));
-  return set;
+function podChanged(turn: StatefulSetTurn, event: InformerEvent): void {
+  const pod = event.object as Pod;
+  const old = event.old as Pod | null;
+  const set = dependentChanged<StatefulSet>(turn, STATEFUL_SETS, event);
+  const minReadySeconds = set?.spec.minReadySeconds ?? 0;
+  if (set !== null && minReadySeconds > 0 && old !== null && !isPodReady(old) && isPodReady(pod))
+    turn.enqueueAfter(keyOf(set), minReadySeconds * 1_000_000);
 }
