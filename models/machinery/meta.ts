@@ -58,6 +58,13 @@ export function hasFinalizer(object: KubeObject, finalizer: string): boolean {
   return object.metadata.finalizers?.includes(finalizer) === true;
 }
 
+/** Sorts by creation, then by name (controller_utils.go, ReplicaSetsByCreationTimestamp). */
+export function compareByCreation(one: KubeObject, two: KubeObject): number {
+  const created = [one.metadata.creationTimestamp ?? "", two.metadata.creationTimestamp ?? ""] as const;
+  if (created[0] !== created[1]) return created[0] < created[1] ? -1 : 1;
+  return one.metadata.name < two.metadata.name ? -1 : 1;
+}
+
 /** The object with some fields of its metadata replaced. */
 export function withMeta<O extends KubeObject>(object: O, changes: Partial<ObjectMeta>): O {
   return copyWith<KubeObject>(object, { metadata: copyWith(object.metadata, changes) }) as O;

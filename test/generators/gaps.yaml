@@ -17,12 +17,8 @@ No operand can do it, because of the surrounding code or of validation:
   - "scheduler/framework/preemption.ts: for (const [i, { metadata, status }] of budgets"
   - "scheduler/framework/scoring.ts: i < totals.length"
   - "scheduler/scheduler.ts: news.events.some("
-  - "controllers/daemonset/plan.ts: created[0] <"
-  - "controllers/daemonset/plan.ts: one.metadata.name <"
   - "controllers/daemonset/plan.ts: one < two"
   - "controllers/deployment/decide.ts: up.size >"
-  - "controllers/deployment/replicas.ts: created[0] <"
-  - "controllers/deployment/replicas.ts: one.metadata.name <"
   - "controllers/deployment/replicas.ts: active.length > 1"
   - "controllers/deployment/replicas.ts: sizes.length > 0"
   - "controllers/deployment/replicas.ts: toAdd > 0"
@@ -32,8 +28,6 @@ No operand can do it, because of the surrounding code or of validation:
   - "controllers/replicaset/deletion-order.ts: one > two"
   - "controllers/replicaset/deletion-order.ts: one.key <"
   - "controllers/replicaset/sync.ts: difference < 0"
-  - "controllers/shared/history.ts: created[0] <"
-  - "controllers/shared/history.ts: one.metadata.name <"
   - "controllers/statefulset/plan.ts: for (const pod of condemned)"
 
 The boundary is a single microsecond:

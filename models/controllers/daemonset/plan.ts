@@ -1,7 +1,7 @@
 import { type Micros, mapGet, mapSet } from "../../kernel/index.ts";
 import { scaledValue } from "../../machinery/int-or-string.ts";
 import type { DaemonSet, Node, Pod } from "../../machinery/kinds/index.ts";
-import { isDeleting, keyOf } from "../../machinery/meta.ts";
+import { compareByCreation, isDeleting, keyOf } from "../../machinery/meta.ts";
 import { isPodAvailable, isPodReady, isPodTerminal } from "../../machinery/pods.ts";
 import { REVISION_HASH_LABEL as HASH_LABEL } from "../../machinery/well-known.ts";
 import { fitnessOf, targetNodeOf } from "./nodes.ts";
@@ -34,9 +34,7 @@ export function podsOnNodes(pods: readonly Pod[]): PodsOnNodes {
 export function compareByAge(one: Pod, two: Pod): number {
   const isBound = (pod: Pod): boolean => (pod.spec.nodeName ?? "") !== "";
   if (isBound(one) !== isBound(two)) return isBound(one) ? -1 : 1;
-  const created = [one.metadata.creationTimestamp ?? "", two.metadata.creationTimestamp ?? ""] as const;
-  if (created[0] !== created[1]) return created[0] < created[1] ? -1 : 1;
-  return one.metadata.name < two.metadata.name ? -1 : 1;
+  return compareByCreation(one, two);
 }
 
 /** Finds the nodes without a pod, and the surplus pods (daemon_controller.go, manage). */

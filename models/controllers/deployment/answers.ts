@@ -1,13 +1,12 @@
 import { unreachable } from "../../kernel/index.ts";
 import type { ApiResponse } from "../../machinery/api.ts";
 import type { Deployment, ReplicaSet } from "../../machinery/kinds/index.ts";
-import { controllerOf, isDeleting, keyFor, withMeta } from "../../machinery/meta.ts";
+import { compareByCreation, controllerOf, isDeleting, keyFor, withMeta } from "../../machinery/meta.ts";
 import { isAlreadyExists, isNamespaceTerminating, isNotFound, objectOf } from "../../machinery/status.ts";
 import { errorOf, hasFailed } from "../shared/answers.ts";
 import { cleanupIfComplete } from "./decide.ts";
 import { isEqualIgnoringHash, newSetOf, oldSets } from "./new-set.ts";
 import { note } from "./notes.ts";
-import { compareByCreation } from "./replicas.ts";
 import type { DeploymentStep, DeploymentTurn, Work } from "./types.ts";
 
 /**
@@ -23,9 +22,8 @@ export function answerStep(turn: DeploymentTurn, work: Work, response: ApiRespon
     case "rolloutStatus":
     case "created":
       return hasFailed(response) ? null : withDeployment(next, response);
+    // "Update the collisionCount for the Deployment and let it requeue by returning the original error."
     case "collided":
-      // "Update the collisionCount for the Deployment and let it requeue by returning the original error."
-      return { ...next, steps: [{ kind: "fail", error: step!.error }] };
     case "createFailed":
       return { ...next, steps: [{ kind: "fail", error: step!.error }] };
     case "revision":

@@ -1,5 +1,6 @@
 import { scaledValue } from "../../machinery/int-or-string.ts";
 import type { Deployment, IntOrString, ReplicaSet } from "../../machinery/kinds/index.ts";
+import { compareByCreation } from "../../machinery/meta.ts";
 import {
   DESIRED_REPLICAS_ANNOTATION as DESIRED_REPLICAS,
   MAX_REPLICAS_ANNOTATION as MAX_REPLICAS,
@@ -89,13 +90,6 @@ export function isTerminatingCountKnown(sets: readonly ReplicaSet[]): boolean {
 /** The ReplicaSets with more than 0 wanted replicas (controller_utils.go, FilterActiveReplicaSets). */
 export function activeSets(sets: readonly ReplicaSet[]): readonly ReplicaSet[] {
   return sets.filter((set) => sizeOf(set) > 0);
-}
-
-/** Sorts by creation, then by name (controller_utils.go, ReplicaSetsByCreationTimestamp). */
-export function compareByCreation(one: ReplicaSet, two: ReplicaSet): number {
-  const created = [one.metadata.creationTimestamp ?? "", two.metadata.creationTimestamp ?? ""] as const;
-  if (created[0] !== created[1]) return created[0] < created[1] ? -1 : 1;
-  return one.metadata.name < two.metadata.name ? -1 : 1;
 }
 
 /**

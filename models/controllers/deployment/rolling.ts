@@ -1,8 +1,8 @@
 import type { Deployment, ReplicaSet } from "../../machinery/kinds/index.ts";
+import { compareByCreation } from "../../machinery/meta.ts";
 import {
   activeSets,
   availableCount,
-  compareByCreation,
   maxUnavailableOf,
   newReplicas,
   replicaCount,

@@ -119,11 +119,7 @@ function revision(turn: DeploymentTurn, work: Work): StepResult | null {
     const spec = { ...set.spec, minReadySeconds };
     return { kind: "request", work, request: updateRequest({ ...withMeta(set, { annotations }), spec } as ReplicaSet) };
   }
-  const [step, ...rest] = work.steps;
-  return {
-    kind: "go",
-    work: { ...work, steps: [{ kind: "deploymentRevision" }, ...(step === undefined ? [] : rest)] },
-  };
+  return { kind: "go", work: { ...work, steps: work.steps.with(0, { kind: "deploymentRevision" }) } };
 }
 
 /**

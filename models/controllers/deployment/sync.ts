@@ -1,6 +1,7 @@
 import { unreachable } from "../../kernel/index.ts";
 import type { ApiResponse } from "../../machinery/api.ts";
 import type { Deployment, ReplicaSet } from "../../machinery/kinds/index.ts";
+import { compareByCreation } from "../../machinery/meta.ts";
 import { selectorOf } from "../../machinery/selectors.ts";
 import { isNamespaceTerminating } from "../../machinery/status.ts";
 import { DONE } from "../controller.ts";
@@ -9,7 +10,6 @@ import { type Claim, claimAnswered, claimOf, claimRequest } from "../shared/clai
 import { ownOrOrphans } from "../shared/owners.ts";
 import { answerStep } from "./answers.ts";
 import { note } from "./notes.ts";
-import { compareByCreation } from "./replicas.ts";
 import { beginStep } from "./steps.ts";
 import type { DeploymentOutcome, DeploymentTask, DeploymentTurn, Work } from "./types.ts";
 

@@ -5,7 +5,7 @@ import { createRequest, deleteRequest, updateRequest } from "../../machinery/cli
 import { deepEqual } from "../../machinery/equality.ts";
 import { contentHash, fnv32a, safeEncode } from "../../machinery/hash.ts";
 import type { ControllerRevision, Json, KubeObject, PodTemplateSpec, StringMap } from "../../machinery/kinds/index.ts";
-import { controllerReference } from "../../machinery/meta.ts";
+import { compareByCreation, controllerReference } from "../../machinery/meta.ts";
 import { namespaceOf } from "./pod-control.ts";
 
 /**
@@ -25,13 +25,7 @@ export function templateOf(revision: ControllerRevision): PodTemplateSpec {
 
 /** Sorts by revision, then by creation, then by name (kubernetes pkg/controller/history, byRevision). */
 export function sortRevisions(revisions: readonly ControllerRevision[]): readonly ControllerRevision[] {
-  return revisions.toSorted((one, two) => one.revision - two.revision || compareAge(one, two));
-}
-
-function compareAge(one: ControllerRevision, two: ControllerRevision): number {
-  const created = [one.metadata.creationTimestamp ?? "", two.metadata.creationTimestamp ?? ""] as const;
-  if (created[0] !== created[1]) return created[0] < created[1] ? -1 : 1;
-  return one.metadata.name < two.metadata.name ? -1 : 1;
+  return revisions.toSorted((one, two) => one.revision - two.revision || compareByCreation(one, two));
 }
 
 /** The number after the last revision (stateful_set_utils.go, nextRevision). */
