@@ -1,4 +1,3 @@
-import { unreachable } from "../../kernel/index.ts";
 import type { ApiResponse } from "../../machinery/api.ts";
 import { informer } from "../../machinery/client/informer-spec.ts";
 import { RESOURCES } from "../../machinery/resources.ts";
@@ -30,36 +29,30 @@ export const garbageCollector: Controller<Graph, GcTask, typeof NO_SETTINGS> = {
   initial: EMPTY_GRAPH,
   observe: graphChanged,
   sync(turn, key) {
-    const uid = key.slice(DELETE.length);
-    return key.startsWith(DELETE) ? attemptItem(turn, uid) : attemptOrphan(turn, uid);
+    const node = nodeOf(turn.state, key.slice(DELETE.length));
+    if (node === null) return DONE;
+    return key.startsWith(DELETE) ? attemptItem(turn, node) : attemptOrphan(turn, node);
   },
   answered,
 };
 
 function answered(turn: GraphTurn, key: string, task: GcTask, response: ApiResponse | null): Outcome<GcTask> {
-  const uid = key.slice(DELETE.length);
+  const node = nodeOf(turn.state, key.slice(DELETE.length));
+  if (node === null) return DONE;
   switch (task.step) {
     case "item":
-      return itemAnswered(turn, task.identity, response);
+      return itemAnswered(turn, node, task.identity, response);
     case "owner":
-      return ownerAnswered(turn, uid, task, response);
+      return ownerAnswered(turn, node, task, response);
     case "orphan":
-      return orphanAnswered(turn, uid, task, response);
+      return orphanAnswered(turn, node, task, response);
     case "unseen":
-      return unseenListed(turn, uid, task, response);
+      return unseenListed(turn, node, task, response);
     case "orphanUnseen":
-      return orphanUnseenAnswered(turn, uid, task, response);
-    case "finalizer": {
-      const node = nodeOf(turn.state, uid);
-      return node === null ? DONE : finalizerRead(turn, node, task.finalizer, response);
-    }
-    case "patched":
-    case "unblocked":
-    case "deleted":
-    case "deleteConflict":
-    case "deletedByUid":
-      return actionAnswered(turn, uid, task, response);
+      return orphanUnseenAnswered(turn, node, task, response);
+    case "finalizer":
+      return finalizerRead(turn, node, task.finalizer, response);
     default:
-      return unreachable(task);
+      return actionAnswered(turn, node, task, response);
   }
 }

@@ -6,12 +6,12 @@ import type { ApiResponse, ResourceName } from "../../machinery/api.ts";
 import { listRequest } from "../../machinery/client/requests.ts";
 import { RESOURCES, type ResourceNames } from "../../machinery/resources.ts";
 import { isNotFound, isSuccess } from "../../machinery/status.ts";
-import { DONE, type Outcome } from "../controller.ts";
+import type { Outcome } from "../controller.ts";
 import { errorOf, retry } from "../shared/answers.ts";
 import { type GraphTurn, ORPHAN } from "./builder.ts";
-import { dependentsOf, type GraphNode, type Identity, identityOf, nodeOf } from "./graph.ts";
+import { dependentsOf, type GraphNode, type Identity, identityOf } from "./graph.ts";
 import { note } from "./notes.ts";
-import { type GcTask, patchOwnersOut, read } from "./task.ts";
+import { type GcTask, patchOwnersOut, read, type TaskOf } from "./task.ts";
 
 type Result = Outcome<GcTask>;
 
@@ -19,10 +19,8 @@ type Result = Outcome<GcTask>;
  * Orphans the dependents of an object: first removes their references to it, and then removes its orphan finalizer
  * (garbagecollector.go, attemptToOrphanItem).
  */
-export function attemptOrphan(turn: GraphTurn, uid: string): Result {
-  const node = nodeOf(turn.state, uid);
-  if (node === null) return DONE;
-  const dependents = dependentsOf(turn.state, uid).map(({ identity }) => identity);
+export function attemptOrphan(turn: GraphTurn, node: GraphNode): Result {
+  const dependents = dependentsOf(turn.state, node.identity.uid).map(({ identity }) => identity);
   return orphanNext(turn, node, dependents);
 }
 
@@ -35,12 +33,10 @@ function orphanNext(turn: GraphTurn, node: GraphNode, dependents: readonly Ident
 
 export function orphanAnswered(
   turn: GraphTurn,
-  uid: string,
-  { rest }: Extract<GcTask, { readonly step: "orphan" }>,
+  node: GraphNode,
+  { rest }: TaskOf<"orphan">,
   response: ApiResponse | null,
 ): Result {
-  const node = nodeOf(turn.state, uid);
-  if (node === null) return DONE;
   if (!isSuccess(response) && !isNotFound(response)) return retry(errorOf(response));
   return orphanNext(turn, node, rest);
 }
@@ -77,13 +73,12 @@ function listNext(node: GraphNode, resources: readonly ResourceName[]): Result {
 
 export function unseenListed(
   turn: GraphTurn,
-  uid: string,
-  { resource, rest }: Extract<GcTask, { readonly step: "unseen" }>,
+  node: GraphNode,
+  { resource, rest }: TaskOf<"unseen">,
   response: ApiResponse | null,
 ): Result {
-  const node = nodeOf(turn.state, uid);
-  if (node === null) return DONE;
   if (response?.kind !== "list") return retry(errorOf(response));
+  const { uid } = node.identity;
   const dependents = response.items.filter(({ metadata }) => metadata.ownerReferences?.some((one) => one.uid === uid));
   return orphanUnseen(
     turn,
@@ -108,12 +103,10 @@ function orphanUnseen(
 
 export function orphanUnseenAnswered(
   turn: GraphTurn,
-  uid: string,
-  { left, rest }: Extract<GcTask, { readonly step: "orphanUnseen" }>,
+  node: GraphNode,
+  { left, rest }: TaskOf<"orphanUnseen">,
   response: ApiResponse | null,
 ): Result {
-  const node = nodeOf(turn.state, uid);
-  if (node === null) return DONE;
   if (!isSuccess(response) && !isNotFound(response)) return retry(errorOf(response));
   return orphanUnseen(turn, node, left, rest);
 }

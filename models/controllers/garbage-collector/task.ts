@@ -55,6 +55,8 @@ export type GcTask =
   /** Reads the owner in order to remove `finalizer` from it. */
   | { readonly step: "finalizer"; readonly finalizer: string };
 
+export type TaskOf<Step extends GcTask["step"]> = Extract<GcTask, { readonly step: Step }>;
+
 export function latestOf({ metadata }: KubeObject): Latest {
   return {
     resourceVersion: metadata.resourceVersion ?? "",
