@@ -8,6 +8,7 @@ import {
   NO_ATTACHER,
   type VolumeAttachment,
 } from "../../machinery/attachments.ts";
+import { indexValues } from "../../machinery/client/indexers.ts";
 import { informer } from "../../machinery/client/informer-spec.ts";
 import { createRequest, deleteRequest, getRequest, patchRequest } from "../../machinery/client/requests.ts";
 import type { InformerEvent } from "../../machinery/client/types.ts";
@@ -144,12 +145,10 @@ function lastStatusKey(attachment: string): string {
   return `${attachment}/node`;
 }
 
-function volumesOf(turn: Turn, { metadata, spec }: Pod): readonly string[] {
+function volumesOf(turn: Turn, pod: Pod): readonly string[] {
   const claims = turn.view<PersistentVolumeClaim>("persistentvolumeclaims");
-  return (spec.volumes ?? []).flatMap(({ name, persistentVolumeClaim, ephemeral }) => {
-    if (persistentVolumeClaim === undefined && ephemeral === undefined) return [];
-    const claim = persistentVolumeClaim?.claimName ?? `${metadata.name}-${name}`;
-    const { volumeName = "" } = claims.get(metadata.namespace ?? "", claim)?.spec ?? {};
+  return indexValues("byClaim", pod).flatMap((key) => {
+    const { volumeName = "" } = claims.byKey(key)?.spec ?? {};
     return volumeName === "" ? [] : [volumeName];
   });
 }

@@ -35,12 +35,7 @@ export function targetsOfSubsets(subsets: readonly EndpointSubset[] = []): reado
 
 /** Groups the items by key, and returns the groups sorted by key. */
 export function grouped<T>(items: readonly T[], keyOf: (item: T) => unknown): readonly (readonly T[])[] {
-  const groups = new Map<string, T[]>();
-  for (const item of items) {
-    const key = canonicalJson(keyOf(item));
-    if (groups.has(key)) groups.get(key)!.push(item);
-    else groups.set(key, [item]);
-  }
+  const groups = Map.groupBy(items, (item) => canonicalJson(keyOf(item)));
   return [...groups.keys()].sort().map((key) => groups.get(key)!);
 }
 

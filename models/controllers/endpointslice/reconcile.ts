@@ -9,18 +9,10 @@ import {
 } from "../../machinery/well-known.ts";
 import { type EndpointPorts, endpointKey, endpointOf, hasEndpoint, portsKey, portsOf } from "./endpoints.ts";
 import { note } from "./notes.ts";
-import type { SliceTurn } from "./types.ts";
+import type { EndpointSliceTask, SliceTurn } from "./types.ts";
 
 export { MANAGED_BY, SERVICE_NAME };
 export const CONTROLLER = "endpointslice-controller.k8s.io";
-
-export interface Plan {
-  readonly create: readonly EndpointSlice[];
-  readonly update: readonly EndpointSlice[];
-  readonly remove: readonly EndpointSlice[];
-  /** Whether the node of some pod is missing from the cache, in which case the Service is synced again later. */
-  readonly incomplete: boolean;
-}
 
 /** The desired endpoints of a Service that have the same list of ports, and so can share an EndpointSlice. */
 interface Group {
@@ -37,7 +29,7 @@ export function planFor(
   service: Service,
   pods: readonly Pod[],
   slices: readonly EndpointSlice[],
-): Plan {
+): EndpointSliceTask {
   const { groups, incomplete } = desiredGroups(turn, service, pods);
   const existing = new Map<string, EndpointSlice[]>();
   const remove: EndpointSlice[] = [];
@@ -93,7 +85,7 @@ function desiredGroups(turn: SliceTurn, service: Service, pods: readonly Pod[]) 
   return { groups, incomplete };
 }
 
-type Planned = Omit<Plan, "incomplete">;
+type Planned = Omit<EndpointSliceTask, "incomplete">;
 
 function planGroup(turn: SliceTurn, service: Service, group: Group, existing: readonly EndpointSlice[]): Planned {
   const missing = new Map(group.endpoints);

@@ -34,6 +34,7 @@ export interface EndpointSliceTask {
   readonly create: readonly EndpointSlice[];
   readonly update: readonly EndpointSlice[];
   readonly remove: readonly EndpointSlice[];
+  /** Whether the node of some pod is missing from the cache, in which case the Service is synced again later. */
   readonly incomplete: boolean;
 }
 

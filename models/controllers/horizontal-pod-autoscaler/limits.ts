@@ -8,8 +8,7 @@ import type { AutoscalerConfig, History, Sample } from "./types.ts";
 
 const SECOND_US = 1_000_000;
 
-export interface Limited {
-  readonly replicas: number;
+export interface Limited extends Bound {
   readonly history: History;
   /**
    * `isStabilized` says whether an earlier recommendation overrode the current one, and `isLimited` whether a rate
@@ -17,8 +16,6 @@ export interface Limited {
    */
   readonly isStabilized: boolean;
   readonly isLimited: boolean;
-  readonly reason: string;
-  readonly message: string;
 }
 
 /**
@@ -88,27 +85,17 @@ function boundOf(
   current: number,
   wanted: number,
 ): Bound {
-  const rate = upRate(behavior?.scaleUp, behavior === undefined, history, now, current);
+  // Without a `behavior`, one scale-up may reach twice the current count, or 4 if that is more.
+  const rate =
+    behavior === undefined
+      ? Math.max(2 * current, 4)
+      : Math.max(current, rateOf(behavior.scaleUp, history, now, current, 1));
   if (wanted > Math.min(maxReplicas, rate) && (behavior === undefined || wanted > current))
     return maxReplicas > rate ? bound(rate, "ScaleUpLimit") : bound(maxReplicas, "TooManyReplicas");
   const floor = behavior === undefined ? 0 : Math.min(current, rateOf(behavior.scaleDown, history, now, current, -1));
   if (wanted < Math.max(minReplicas, floor) && (behavior === undefined || wanted < current))
     return minReplicas < floor ? bound(floor, "ScaleDownLimit") : bound(minReplicas, "TooFewReplicas");
   return bound(wanted, "DesiredWithinRange");
-}
-
-/**
- * Returns the highest replica count that one scale-up may reach. Without a `behavior` in the spec (`isPlain`), this is
- * twice the current count, or 4 if that is more.
- */
-function upRate(
-  rules: ScalingRules | undefined,
-  isPlain: boolean,
-  history: History,
-  now: Micros,
-  current: number,
-): number {
-  return isPlain ? Math.max(2 * current, 4) : Math.max(current, rateOf(rules, history, now, current, 1));
 }
 
 /**

@@ -44,22 +44,19 @@ export interface Content {
   readonly estimateSeconds: number;
 }
 
+/** Deletes the objects of the first resource in `left`, or lists those that remain. */
+export interface ResourceTask {
+  readonly step: "delete" | "list";
+  readonly namespace: Namespace;
+  readonly left: readonly ResourceName[];
+  readonly content: Content;
+}
+
 export type NamespaceTask =
   | { readonly step: "read" }
   | { readonly step: "phase" }
   | { readonly step: "discover"; readonly namespace: Namespace }
-  | {
-      readonly step: "delete";
-      readonly namespace: Namespace;
-      readonly left: readonly ResourceName[];
-      readonly content: Content;
-    }
-  | {
-      readonly step: "list";
-      readonly namespace: Namespace;
-      readonly left: readonly ResourceName[];
-      readonly content: Content;
-    }
+  | ResourceTask
   | { readonly step: "conditions"; readonly content: Content }
   | { readonly step: "finalize" };
 

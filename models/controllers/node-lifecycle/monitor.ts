@@ -82,8 +82,6 @@ function disrupted(turn: NodeTurn, nodes: readonly Node[], counts: ReadonlyMap<s
         if (isUnwell(turn, name)) turn.enqueue(`pods:${name}`);
       }
       return;
-    default:
-      return;
   }
 }
 

@@ -6,7 +6,7 @@ import { base64 } from "../../machinery/base64.ts";
 import { informer } from "../../machinery/client/informer-spec.ts";
 import { deleteRequest, getRequest, updateRequest } from "../../machinery/client/requests.ts";
 import { deepEqual } from "../../machinery/equality.ts";
-import type { KubeObject, StringMap } from "../../machinery/kinds/index.ts";
+import type { KubeObject, Secret } from "../../machinery/kinds/index.ts";
 import { annotationOf, keyOf, splitKey, withMeta } from "../../machinery/meta.ts";
 import { isConflict, isNotFound, isSuccess } from "../../machinery/status.ts";
 import { claimsOfSecretToken, hashKey, signedToken } from "../../machinery/tokens.ts";
@@ -22,11 +22,6 @@ interface TokenConfig {
   readonly authority: string;
   /** The secret key with which tokens are signed. Without it, a token cannot be guessed. */
   readonly key: string;
-}
-
-interface Secret extends KubeObject {
-  readonly type?: string;
-  readonly data?: StringMap;
 }
 
 const RECHECK_US = 1_000_000;
@@ -47,7 +42,7 @@ export const serviceAccountTokens: Controller<null, Task, TokenConfig> = {
   defaults: { authority: "", key: "" },
   initial: null,
   observe(turn, { resource, type, object }) {
-    if (resource === "secrets" && isToken(object)) turn.enqueue(keyOf(object));
+    if (resource === "secrets" && isToken(object as Secret)) turn.enqueue(keyOf(object));
     if (resource !== "serviceaccounts" || type === "added") return;
     for (const secret of turn.view<Secret>("secrets").list(object.metadata.namespace))
       if (isToken(secret) && accountNameOf(secret) === object.metadata.name) turn.enqueue(keyOf(secret));

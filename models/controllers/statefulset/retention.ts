@@ -3,7 +3,7 @@
  * (kubernetes pkg/controller/statefulset/stateful_set_utils.go).
  */
 import type { OwnerReference, PersistentVolumeClaim, Pod, StatefulSet } from "../../machinery/kinds/index.ts";
-import { withMeta, withoutMeta } from "../../machinery/meta.ts";
+import { controllerReference, withMeta, withoutMeta } from "../../machinery/meta.ts";
 import { isInRange } from "./identity.ts";
 
 /**
@@ -32,17 +32,6 @@ function ownersFor(set: StatefulSet, pod: Pod): readonly OwnerReference[] {
   const { whenScaled, whenDeleted } = set.spec.persistentVolumeClaimRetentionPolicy ?? {};
   if (whenScaled === "Delete" && !isInRange(set, pod)) return [controllerReference(pod)];
   return whenDeleted === "Delete" ? [controllerReference(set)] : [];
-}
-
-function controllerReference({ apiVersion, kind, metadata }: StatefulSet | Pod): OwnerReference {
-  return {
-    apiVersion,
-    kind,
-    name: metadata.name,
-    uid: metadata.uid ?? "",
-    controller: true,
-    blockOwnerDeletion: true,
-  };
 }
 
 /** Whether an owner reference points to this owner, comparing kind and name but not the UID (matchesRef). */

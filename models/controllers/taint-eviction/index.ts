@@ -7,7 +7,7 @@ import type { InformerEvent } from "../../machinery/client/types.ts";
 import { findCondition, withCondition } from "../../machinery/conditions.ts";
 import { deepEqual } from "../../machinery/equality.ts";
 import type { Json, Node, Pod, Taint, Uid } from "../../machinery/kinds/index.ts";
-import { splitKey } from "../../machinery/meta.ts";
+import { keyOf, splitKey } from "../../machinery/meta.ts";
 import { isNotFound, isSuccess, objectOf } from "../../machinery/status.ts";
 import { timeOf } from "../../machinery/time.ts";
 import { type Controller, type ControllerTurn, DONE, NO_SETTINGS, type Outcome } from "../controller.ts";
@@ -67,7 +67,7 @@ function nodeChanged(turn: Turn, { type, key, object }: InformerEvent): void {
   const { tainted } = turn.state;
   turn.state = { ...turn.state, tainted: taints.length === 0 ? mapDelete(tainted, key) : mapSet(tainted, key, taints) };
   for (const pod of turn.view<Pod>("pods").byIndex("byNode", key)) {
-    if (taints.length === 0) cancel(turn, podKey(pod));
+    if (taints.length === 0) cancel(turn, keyOf(pod));
     else processPod(turn, pod, taints);
   }
 }
@@ -79,10 +79,6 @@ function sameTaints(one: readonly Taint[], two: readonly Taint[]): boolean {
       (taint, i) => taint.key === two[i]!.key && taint.value === two[i]!.value && taint.timeAdded === two[i]!.timeAdded,
     )
   );
-}
-
-function podKey({ metadata }: Pod): string {
-  return `${metadata.namespace ?? ""}/${metadata.name}`;
 }
 
 function podChanged(turn: Turn, { type, key, object, old }: InformerEvent): void {
@@ -108,7 +104,7 @@ function isSamePlace(old: Pod, pod: Pod): boolean {
 
 /** Plans or cancels the deletion of a pod, according to the taints of its node (processPodOnNode). */
 function processPod(turn: Turn, pod: Pod, taints: readonly Taint[]): void {
-  const key = podKey(pod);
+  const key = keyOf(pod);
   const known = mapGet(turn.state.evictions, key);
   const eviction = known?.uid === pod.metadata.uid ? known : undefined;
   if (!allTolerated(pod, taints)) {

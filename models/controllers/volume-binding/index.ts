@@ -61,8 +61,6 @@ function observe(turn: VolumeTurn, event: InformerEvent): void {
     case "pods":
       for (const claim of indexValues("byClaim", object)) podChanged(turn, claim);
       return;
-    default:
-      return;
   }
 }
 

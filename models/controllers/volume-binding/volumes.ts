@@ -5,6 +5,7 @@ import { annotationOf, keyFor } from "../../machinery/meta.ts";
 import { isNotFound, objectOf } from "../../machinery/status.ts";
 import { DONE } from "../controller.ts";
 import { errorOf, retry } from "../shared/answers.ts";
+import { write } from "./claims.ts";
 import { note } from "./notes.ts";
 import {
   BOUND_BY_CONTROLLER,
@@ -117,8 +118,4 @@ export function reclaimRead(turn: VolumeTurn, response: ApiResponse | null): Vol
 function phase(volume: Volume, wanted: Phase): VolumeOutcome {
   if (volume.status?.phase === wanted) return DONE;
   return write({ ...volume, status: { phase: wanted } }, "status");
-}
-
-function write(volume: Volume, subresource: "" | "status"): VolumeOutcome {
-  return { kind: "call", request: updateRequest(volume, subresource), task: { step: "write" } };
 }
