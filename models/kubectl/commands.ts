@@ -8,11 +8,7 @@ import { raw } from "./raw.ts";
 import { undo } from "./rollout.ts";
 import type { Command } from "./types.ts";
 
-export function rulesOf(command: Command): CommandRules {
-  return rules(command.kind) as unknown as CommandRules;
-}
-
-function rules(kind: Command["kind"]) {
+export function rulesOf({ kind }: Command): CommandRules {
   switch (kind) {
     case "apply":
       return apply;

@@ -2,7 +2,14 @@ import type { ApiResponse } from "../machinery/api.ts";
 import { evictRequest, listRequest, patchRequest } from "../machinery/client/requests.ts";
 import type { DeleteOptions, Pod } from "../machinery/kinds/index.ts";
 import { annotationOf, controllerOf } from "../machinery/meta.ts";
-import { failureOf, isConflict, isNamespaceTerminating, isNotFound, isTooManyRequests } from "../machinery/status.ts";
+import {
+  failure,
+  failureOf,
+  isConflict,
+  isNamespaceTerminating,
+  isNotFound,
+  isTooManyRequests,
+} from "../machinery/status.ts";
 import { MIRROR_POD_ANNOTATION as MIRROR } from "../machinery/well-known.ts";
 import { note } from "./notes.ts";
 import { ask, type CommandRules, DONE, finished, type Outcome } from "./outcome.ts";
@@ -38,14 +45,7 @@ export const drain: CommandRules<Drain> = {
   },
 };
 
-const TIMED_OUT = {
-  kind: "Status",
-  apiVersion: "v1",
-  status: "Failure",
-  message: "drain did not complete within its timeout",
-  reason: "Timeout",
-  code: 504,
-} as const;
+const TIMED_OUT = failure("Timeout", 504, "drain did not complete within its timeout");
 
 export function cordonRequest(node: string, unschedulable: boolean) {
   const patch = { spec: { unschedulable: unschedulable ? true : null } };

@@ -5,7 +5,6 @@ import type {
   Deployment,
   Json,
   KubeObject,
-  LabelSelector,
   PodTemplateSpec,
   ReplicaSet,
 } from "../machinery/kinds/index.ts";
@@ -34,7 +33,7 @@ export const undo: CommandRules<Undo> = {
       case "reading": {
         const object = objectOf<KubeObject>(response);
         if (object === null) return finished(response);
-        const labelSelector = formatLabelSelector(selectorOf(object));
+        const labelSelector = formatLabelSelector((object as Deployment).spec.selector);
         const { namespace } = command;
         const resource = command.resource === "deployments" ? "replicasets" : "controllerrevisions";
         return ask(listRequest(resource, { namespace, labelSelector }), { kind: "history", object });
@@ -113,10 +112,6 @@ function withoutHash(template: PodTemplateSpec | undefined): PodTemplateSpec | u
   if (template === undefined || labels === undefined || !Object.hasOwn(labels, HASH_LABEL)) return template;
   const { [HASH_LABEL]: _, ...rest } = labels;
   return { ...template, metadata: { ...template.metadata, labels: rest } };
-}
-
-function selectorOf(object: KubeObject): LabelSelector {
-  return (object as Deployment).spec.selector ?? {};
 }
 
 function read({ resource, namespace, name }: Undo): Outcome {

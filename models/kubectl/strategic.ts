@@ -1,9 +1,7 @@
 import { isObject } from "../kernel/index.ts";
 import { deepEqual } from "../machinery/equality.ts";
 import type { Json } from "../machinery/kinds/index.ts";
-import { mergeKeyOf } from "../machinery/patch.ts";
-
-type JsonObject = { readonly [key: string]: Json };
+import { isArray, type JsonObject, mergeKeyOf } from "../machinery/patch.ts";
 
 /** Which differences a patch contains: added and changed values, or removed ones. */
 type Part = "changes" | "deletions";
@@ -97,8 +95,4 @@ function joined(field: string, first: Json, second: Json, keyed: boolean): Json 
 
 function asObject(value: Json | undefined): JsonObject {
   return value !== undefined && isObject(value) ? value : {};
-}
-
-function isArray(value: Json): value is readonly Json[] {
-  return Array.isArray(value);
 }

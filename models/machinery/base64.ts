@@ -2,18 +2,7 @@ const DIGITS = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/
 
 /** Encodes a text as UTF-8 and base64 (RFC 4648, with padding). */
 export function base64(text: string): string {
-  const bytes = [...new TextEncoder().encode(text)];
-  let encoded = "";
-  for (let at = 0; at < bytes.length; at += 3) {
-    const one = bytes[at]!;
-    const two = bytes[at + 1];
-    const three = bytes[at + 2];
-    const bits = (one << 16) | ((two ?? 0) << 8) | (three ?? 0);
-    encoded += DIGITS[bits >> 18]! + DIGITS[(bits >> 12) & 63]!;
-    encoded += two === undefined ? "=" : DIGITS[(bits >> 6) & 63]!;
-    encoded += three === undefined ? "=" : DIGITS[bits & 63]!;
-  }
-  return encoded;
+  return btoa(Array.from(new TextEncoder().encode(text), (byte) => String.fromCharCode(byte)).join(""));
 }
 
 export function utf8Length(text: string): number {

@@ -1,4 +1,5 @@
 import { canonicalJson } from "../kernel/equality.ts";
+import { hex32 } from "../kernel/hex.ts";
 import { isObject, memoized } from "../kernel/index.ts";
 import type { Uid } from "./kinds/index.ts";
 
@@ -49,9 +50,7 @@ export function templateHash(template: unknown, collisionCount: number | null | 
 
 /** Makes a UID from a text. Equal texts give equal UIDs, so the text must be unique. */
 export function uidFrom(text: string): Uid {
-  const hex = mixed(text)
-    .map((word) => word.toString(16).padStart(8, "0"))
-    .join("");
+  const hex = mixed(text).map(hex32).join("");
   return `${hex.slice(0, 8)}-${hex.slice(8, 12)}-4${hex.slice(13, 16)}-a${hex.slice(17, 20)}-${hex.slice(20)}`;
 }
 

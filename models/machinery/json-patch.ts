@@ -1,6 +1,7 @@
 import { isObject } from "../kernel/index.ts";
 import { deepEqual } from "./equality.ts";
 import type { Json } from "./kinds/index.ts";
+import { isArray } from "./patch.ts";
 
 interface Operation {
   readonly op?: string;
@@ -14,7 +15,7 @@ interface Operation {
  * unchanged parts with the target.
  */
 export function jsonPatch(target: Json, patch: Json): Json | undefined {
-  if (!isList(patch)) return undefined;
+  if (!isArray(patch)) return undefined;
   let document: Json | undefined = target;
   for (const operation of patch) {
     if (!isObject(operation)) return undefined;
@@ -62,7 +63,7 @@ function keysOf(pointer: string | undefined): readonly string[] | null {
 function valueAt(document: Json, keys: readonly string[]): Json | undefined {
   let value: Json | undefined = document;
   for (const key of keys) {
-    if (isList(value)) value = value[placeIn(value, key, value.length - 1) ?? -1];
+    if (isArray(value)) value = value[placeIn(value, key, value.length - 1) ?? -1];
     else value = isObject(value) && Object.hasOwn(value, key) ? value[key] : undefined;
   }
   return value;
@@ -78,7 +79,7 @@ function withValue(
   how: "add" | "replace" | "remove",
 ): Json | undefined {
   if (key === undefined) return value;
-  if (isList(holder)) {
+  if (isArray(holder)) {
     const isNew = inner.length === 0 && how === "add";
     const at = placeIn(holder, key, isNew ? holder.length : holder.length - 1);
     if (at === null) return undefined;
@@ -102,8 +103,4 @@ function withValue(
 function placeIn(list: readonly Json[], key: string, last: number): number | null {
   const at = key === "-" ? list.length : /^(0|[1-9]\d*)$/.test(key) ? Number(key) : -1;
   return at >= 0 && at <= last ? at : null;
-}
-
-function isList(value: unknown): value is readonly Json[] {
-  return Array.isArray(value);
 }

@@ -3,7 +3,7 @@ import { deepEqual } from "./equality.ts";
 import type { Json } from "./kinds/index.ts";
 import type { Field, FieldType } from "./types/index.ts";
 
-type JsonObject = { readonly [key: string]: Json };
+export type JsonObject = { readonly [key: string]: Json };
 type MutableObject = { [key: string]: Json };
 
 /**
@@ -227,6 +227,6 @@ function withoutDirectives(value: Json): Json {
   return result;
 }
 
-function isArray(value: unknown): value is readonly Json[] {
+export function isArray(value: unknown): value is readonly Json[] {
   return Array.isArray(value);
 }

@@ -25,16 +25,6 @@ const DECIMAL_EXPONENT: Readonly<Record<string, number>> = {
 const MOST = 2 ** 63;
 
 /**
- * A parsed resource quantity, whose value is `mantissa` × 10^`exponent` × `binary`. `binary` is the factor of a binary
- * suffix, such as 1024 for `Ki`.
- */
-interface Parts {
-  readonly mantissa: number;
-  readonly exponent: number;
-  readonly binary: number;
-}
-
-/**
  * Why a text is not a quantity, in the API's words, or null (apimachinery api/resource, UnmarshalJSON and
  * ParseQuantity). Spaces around it are ignored, and a number without digits is 0.
  */
@@ -106,27 +96,15 @@ export function addResourceLists(one: ResourceList, two: ResourceList): Resource
   return sum;
 }
 
+/** The suffixes of whole amounts with their factors, largest first. */
+const BINARY_UNITS = Object.entries(BINARY).toReversed();
+const DECIMAL_UNITS = Object.entries({ E: 1e18, P: 1e15, T: 1e12, G: 1e9, M: 1e6, k: 1e3 });
+
 /** Formats an amount given in thousandths, with the largest binary or decimal unit that needs no fraction. */
 export function formatQuantity(milli: number, isBinary: boolean): Quantity {
   if (milli % 1000 !== 0) return `${milli}m`;
   const whole = milli / 1000;
-  const units: readonly (readonly [string, number])[] = isBinary
-    ? [
-        ["Ei", 2 ** 60],
-        ["Pi", 2 ** 50],
-        ["Ti", 2 ** 40],
-        ["Gi", 2 ** 30],
-        ["Mi", 2 ** 20],
-        ["Ki", 2 ** 10],
-      ]
-    : [
-        ["E", 1e18],
-        ["P", 1e15],
-        ["T", 1e12],
-        ["G", 1e9],
-        ["M", 1e6],
-        ["k", 1e3],
-      ];
+  const units = isBinary ? BINARY_UNITS : DECIMAL_UNITS;
   if (whole !== 0) for (const [suffix, unit] of units) if (whole % unit === 0) return `${whole / unit}${suffix}`;
   return `${whole}`;
 }
@@ -184,23 +162,16 @@ function inBinaryUnits(amount: bigint): string {
 
 function scaled(quantity: Quantity | undefined, power: number): number {
   if (typeof quantity === "number" && Number.isInteger(quantity)) return quantity * 10 ** power;
-  const parts = quantity === undefined ? null : partsOf(String(quantity));
-  if (parts === null) return 0;
-  const exponent = parts.exponent + power;
-  const whole = parts.mantissa * parts.binary;
+  const match = quantity === undefined ? null : partsIn(String(quantity));
+  if (match === null) return 0;
+  const [, sign, digits, fraction, suffix] = match;
+  const scale = scaleOf(suffix!);
+  if (scale === null) return 0;
+  const exponent = scale.exponent - fraction!.length + power;
+  const whole = Number(`${sign}${digits}${fraction}`) * scale.binary;
   const result = exponent >= 0 ? whole * 10 ** exponent : Math.ceil(whole / 10 ** -exponent);
   if (result === 0) return 0;
-  return parts.binary === 1 ? result : Math.min(result, MOST * 10 ** power);
-}
-
-function partsOf(text: string): Parts | null {
-  const match = partsIn(text);
-  if (match === null) return null;
-  const [, sign, whole, fraction, suffix] = match;
-  const scale = scaleOf(suffix!);
-  if (scale === null) return null;
-  const mantissa = Number(`${sign}${whole}${fraction}`);
-  return { mantissa, exponent: scale.exponent - fraction!.length, binary: scale.binary };
+  return scale.binary === 1 ? result : Math.min(result, MOST * 10 ** power);
 }
 
 function scaleOf(suffix: string): { readonly exponent: number; readonly binary: number } | null {

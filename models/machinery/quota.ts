@@ -18,8 +18,8 @@ import type {
 import { valueAt } from "./meta.ts";
 import { isPodTerminal, podRequests, qosClass, requestOf, requestsOfList } from "./pods.ts";
 import { formatQuantity, milliValue, value } from "./quantity.ts";
-import { resourceNamed } from "./resources.ts";
 import { meets } from "./selectors.ts";
+import { qualifiedName } from "./status.ts";
 import { wallOf } from "./time.ts";
 
 /** Amounts keyed by the resource names in a quota. CPU is in thousandths, and everything else is in whole units. */
@@ -62,7 +62,7 @@ export function counts(resource: ResourceName, name: string): boolean {
     case "persistentvolumeclaims":
       return CLAIMS.includes(name) || name.includes(OF_CLASS);
     default:
-      return name === countNameOf(resource) || (name === resource && PLAIN.includes(resource));
+      return name === `count/${qualifiedName(resource)}` || (name === resource && PLAIN.includes(resource));
   }
 }
 
@@ -73,15 +73,10 @@ function isCompute(name: string): boolean {
   return name.startsWith("requests.") && plain.includes("/") && !plain.includes(OF_CLASS);
 }
 
-function countNameOf(resource: ResourceName): string {
-  const { group } = resourceNamed(resource);
-  return group === "" || resource.includes(".") ? `count/${resource}` : `count/${resource}.${group}`;
-}
-
 /** Returns the amounts that an object uses in a ResourceQuota (Usage). */
 export function usageOf(resource: ResourceName, object: KubeObject, wall: Micros): Amounts {
   if (resource === "pods") return isCharged(object as Pod, wall) ? chargedUsage(object as Pod) : POD_COUNT;
-  const own = { [countNameOf(resource)]: 1 };
+  const own = { [`count/${qualifiedName(resource)}`]: 1 };
   switch (resource) {
     case "services":
       return { ...own, services: 1, ...portUsage(object as Service) };

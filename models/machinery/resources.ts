@@ -23,18 +23,7 @@ export interface ResourceInfo {
   readonly unconditionalUpdate: boolean;
 }
 
-const core = (name: string, kind: string, namespaced = true, storage = name, hasStatus = true): ResourceInfo => ({
-  name,
-  kind,
-  apiVersion: "v1",
-  group: "",
-  namespaced,
-  storage,
-  hasStatus,
-  unconditionalUpdate: true,
-});
-
-const grouped = (
+const builtIn = (
   apiVersion: string,
   name: string,
   kind: string,
@@ -43,7 +32,7 @@ const grouped = (
   name,
   kind,
   apiVersion,
-  group: apiVersion.slice(0, apiVersion.indexOf("/")),
+  group: parseApiVersion(apiVersion).group,
   namespaced,
   storage,
   hasStatus,
@@ -52,27 +41,27 @@ const grouped = (
 
 /** The built-in resources. The contents of a namespace are listed and deleted in this order. */
 export const RESOURCES: readonly ResourceInfo[] = [
-  core("namespaces", "Namespace", false),
-  core("nodes", "Node", false, "minions"),
-  core("pods", "Pod"),
-  core("services", "Service", true, "services/specs"),
-  core("configmaps", "ConfigMap", true, "configmaps", false),
-  core("secrets", "Secret", true, "secrets", false),
-  core("persistentvolumes", "PersistentVolume", false),
-  core("persistentvolumeclaims", "PersistentVolumeClaim"),
-  core("events", "Event", true, "events", false),
-  grouped("apps/v1", "replicasets", "ReplicaSet"),
-  grouped("apps/v1", "deployments", "Deployment"),
-  grouped("apps/v1", "statefulsets", "StatefulSet"),
-  grouped("apps/v1", "daemonsets", "DaemonSet"),
-  grouped("apps/v1", "controllerrevisions", "ControllerRevision", { hasStatus: false }),
-  grouped("batch/v1", "jobs", "Job"),
-  grouped("batch/v1", "cronjobs", "CronJob"),
-  grouped("discovery.k8s.io/v1", "endpointslices", "EndpointSlice", { hasStatus: false }),
-  grouped("coordination.k8s.io/v1", "leases", "Lease", { hasStatus: false, unconditionalUpdate: false }),
-  grouped("policy/v1", "poddisruptionbudgets", "PodDisruptionBudget", { unconditionalUpdate: false }),
-  grouped("scheduling.k8s.io/v1", "priorityclasses", "PriorityClass", { namespaced: false, hasStatus: false }),
-  grouped("storage.k8s.io/v1", "storageclasses", "StorageClass", { namespaced: false, hasStatus: false }),
+  builtIn("v1", "namespaces", "Namespace", { namespaced: false }),
+  builtIn("v1", "nodes", "Node", { namespaced: false, storage: "minions" }),
+  builtIn("v1", "pods", "Pod"),
+  builtIn("v1", "services", "Service", { storage: "services/specs" }),
+  builtIn("v1", "configmaps", "ConfigMap", { hasStatus: false }),
+  builtIn("v1", "secrets", "Secret", { hasStatus: false }),
+  builtIn("v1", "persistentvolumes", "PersistentVolume", { namespaced: false }),
+  builtIn("v1", "persistentvolumeclaims", "PersistentVolumeClaim"),
+  builtIn("v1", "events", "Event", { hasStatus: false }),
+  builtIn("apps/v1", "replicasets", "ReplicaSet"),
+  builtIn("apps/v1", "deployments", "Deployment"),
+  builtIn("apps/v1", "statefulsets", "StatefulSet"),
+  builtIn("apps/v1", "daemonsets", "DaemonSet"),
+  builtIn("apps/v1", "controllerrevisions", "ControllerRevision", { hasStatus: false }),
+  builtIn("batch/v1", "jobs", "Job"),
+  builtIn("batch/v1", "cronjobs", "CronJob"),
+  builtIn("discovery.k8s.io/v1", "endpointslices", "EndpointSlice", { hasStatus: false }),
+  builtIn("coordination.k8s.io/v1", "leases", "Lease", { hasStatus: false, unconditionalUpdate: false }),
+  builtIn("policy/v1", "poddisruptionbudgets", "PodDisruptionBudget", { unconditionalUpdate: false }),
+  builtIn("scheduling.k8s.io/v1", "priorityclasses", "PriorityClass", { namespaced: false, hasStatus: false }),
+  builtIn("storage.k8s.io/v1", "storageclasses", "StorageClass", { namespaced: false, hasStatus: false }),
 ];
 
 /**
@@ -80,9 +69,9 @@ export const RESOURCES: readonly ResourceInfo[] = [
  * objects has no caches, informers or requests for them.
  */
 export const OPTIONAL_RESOURCES: readonly ResourceInfo[] = [
-  core("resourcequotas", "ResourceQuota"),
-  core("limitranges", "LimitRange", true, "limitranges", false),
-  grouped("autoscaling/v2", "horizontalpodautoscalers", "HorizontalPodAutoscaler"),
+  builtIn("v1", "resourcequotas", "ResourceQuota"),
+  builtIn("v1", "limitranges", "LimitRange", { hasStatus: false }),
+  builtIn("autoscaling/v2", "horizontalpodautoscalers", "HorizontalPodAutoscaler"),
 ];
 
 /** All resources whose rules the models know. */

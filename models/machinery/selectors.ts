@@ -110,6 +110,8 @@ const SET_BASED = new RegExp(`^(${KEY})\\s+(in|notin)\\s*\\(([^()]*)\\)$`);
 const EQUALITY = new RegExp(`^(${KEY})\\s*(==|=|!=)\\s*([-A-Za-z0-9_.]*)$`);
 const COMPARISON = new RegExp(`^(${KEY})\\s*([<>])\\s*([+-]?\\d+)$`);
 const PRESENCE = new RegExp(`^(!?)\\s*(${KEY})$`);
+/** A comma outside parentheses. */
+const TERM_SEPARATOR = /,(?![^()]*\))/;
 
 /**
  * Parses the selector of a query. Null if it is not valid; an empty text selects everything (apimachinery
@@ -118,7 +120,7 @@ const PRESENCE = new RegExp(`^(!?)\\s*(${KEY})$`);
 export function parseLabelSelector(text: string): Selector | null {
   if (text.trim() === "") return EVERYTHING;
   const requirements: Requirement[] = [];
-  for (const term of termsOf(text)) {
+  for (const term of text.split(TERM_SEPARATOR)) {
     const requirement = parseRequirement(term.trim());
     if (requirement === null) return null;
     requirements.push(requirement);
@@ -143,23 +145,6 @@ function parseRequirement(term: string): Requirement | null {
   const presence = PRESENCE.exec(term);
   if (presence === null) return null;
   return { key: presence[2]!, operator: presence[1] === "!" ? "DoesNotExist" : "Exists", values: [] };
-}
-
-/** Splits a text at the commas outside parentheses. */
-function termsOf(text: string): readonly string[] {
-  const terms: string[] = [];
-  let depth = 0;
-  let start = 0;
-  for (let i = 0; i < text.length; i++) {
-    if (text[i] === "(") depth++;
-    else if (text[i] === ")") depth--;
-    else if (text[i] === "," && depth === 0) {
-      terms.push(text.slice(start, i));
-      start = i + 1;
-    }
-  }
-  terms.push(text.slice(start));
-  return terms;
 }
 
 export interface FieldRequirement {

@@ -111,14 +111,7 @@ function compareLists(type: FieldType, from: List, to: List): Comparison {
 }
 
 function grouped(type: FieldType, list: readonly Json[]): ReadonlyMap<string, readonly Json[]> {
-  const groups = new Map<string, Json[]>();
-  for (const item of list) {
-    const element = elementOf(type, item);
-    const group = groups.get(element);
-    if (group === undefined) groups.set(element, [item]);
-    else group.push(item);
-  }
-  return groups;
+  return Map.groupBy(list, (item) => elementOf(type, item));
 }
 
 /**

@@ -124,12 +124,7 @@ export function pathsOf(set: FieldSet | undefined, prefix = ""): readonly string
     .filter((element) => element !== SELF)
     .toSorted();
   const own = elements.filter((element) => isMember(set[element])).map((element) => prefix + stepOf(element));
-  return [...own, ...elements.flatMap((element) => pathsOf(partsOf(set[element]!), prefix + stepOf(element)))];
-}
-
-function partsOf(set: FieldSet): FieldSet | undefined {
-  const { [SELF]: _, ...parts } = set;
-  return Object.keys(parts).length === 0 ? undefined : parts;
+  return [...own, ...elements.flatMap((element) => pathsOf(set[element], prefix + stepOf(element)))];
 }
 
 /** Formats one path element for an error message, such as `.spec` or `[name="a"]`. */

@@ -1,4 +1,5 @@
 import { emptyOrderedMap, mapDelete, mapGet, mapSet, type OrderedMap, orderedMapFrom } from "../../kernel/index.ts";
+import { deepEqual } from "../equality.ts";
 import type { KubeObject } from "../kinds/index.ts";
 import { keyOf } from "../meta.ts";
 import { indexValues } from "./indexers.ts";
@@ -85,7 +86,7 @@ function indexesWith(
   for (const name of names) {
     const before = old === null ? [] : indexValues(name, old);
     const after = object === null ? [] : indexValues(name, object);
-    if (sameValues(before, after)) continue;
+    if (deepEqual(before, after)) continue;
     let index = indexes[name]!;
     for (const value of before) if (!after.includes(value)) index = indexWithout(index, value, key);
     for (const value of after) if (!before.includes(value)) index = indexWith(index, value, key);
@@ -102,10 +103,4 @@ function indexWith(index: Index, value: string, key: string): Index {
 function indexWithout(index: Index, value: string, key: string): Index {
   const keys = mapDelete(mapGet(index, value) ?? emptyOrderedMap<true>(), key);
   return keys.size === 0 ? mapDelete(index, value) : mapSet(index, value, keys);
-}
-
-function sameValues(one: readonly string[], two: readonly string[]): boolean {
-  if (one.length !== two.length) return false;
-  for (let i = 0; i < one.length; i++) if (one[i] !== two[i]) return false;
-  return true;
 }

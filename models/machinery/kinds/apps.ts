@@ -1,5 +1,5 @@
 /** The kinds of the groups apps and batch (staging/src/k8s.io/api/apps/v1, batch/v1). */
-import type { PersistentVolumeClaim, PodTemplateSpec } from "./core.ts";
+import type { ObjectReference, PersistentVolumeClaim, PodTemplateSpec } from "./core.ts";
 import type {
   Condition,
   IntOrString,
@@ -220,14 +220,7 @@ export interface CronJobSpec {
 }
 
 export interface CronJobStatus {
-  readonly active?: readonly {
-    readonly name?: string;
-    readonly namespace?: string;
-    readonly uid?: Uid;
-    readonly kind?: string;
-    readonly apiVersion?: string;
-    readonly resourceVersion?: string;
-  }[];
+  readonly active?: readonly Omit<ObjectReference, "fieldPath">[];
   readonly lastScheduleTime?: Time;
   readonly lastSuccessfulTime?: Time;
 }

@@ -5,7 +5,6 @@ import type {
   Json,
   KubeObject,
   LabelSelector,
-  Quantity,
   ResourceList,
   ResourceVersion,
   StringMap,
@@ -420,5 +419,3 @@ export interface Event extends KubeObject {
   readonly lastTimestamp?: Time;
   readonly source?: { readonly component?: string; readonly host?: string };
 }
-
-export type { Quantity };

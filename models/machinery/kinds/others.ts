@@ -8,7 +8,6 @@ import type {
   KubeObject,
   LabelSelector,
   MicroTime,
-  ObjectMeta,
   Quantity,
   ResourceList,
   ResourceVersion,
@@ -206,7 +205,6 @@ export interface HorizontalPodAutoscaler extends KubeObject {
 /** autoscaling/v1: the body of the subresource `scale`. */
 export interface Scale extends KubeObject {
   readonly kind: "Scale";
-  readonly metadata: ObjectMeta;
   readonly spec: { readonly replicas: number };
   readonly status?: { readonly replicas: number; readonly selector?: string };
 }
