@@ -150,6 +150,8 @@ test("node affinity needs one term whose requirements all match; an empty term m
   expect([fits(term("zone", "Exists")), fits(term("zone", "DoesNotExist"))]).toEqual([true, false]);
   expect(fits({})).toBe(false);
   expect(fits({ matchFields: [{ key: "metadata.name", operator: "In", values: ["node-1"] }] })).toBe(true);
+  const isLarge = required({ matchExpressions: [{ key: "size", operator: "Gt", values: ["1"] }] });
+  expect(["2", "1.5"].map((size) => fitsNode(isLarge, "node-1", { size }))).toEqual([true, false]);
   expect(fitsNode(pod({ nodeSelector: { zone: "a" } }), "node-1", labels)).toBe(true);
   expect(fitsNode(pod({ nodeSelector: { zone: "b" } }), "node-1", labels)).toBe(false);
 });

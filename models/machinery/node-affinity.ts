@@ -1,4 +1,5 @@
 import type { NodeSelectorRequirement, NodeSelectorTerm, PodSpec, StringMap } from "./kinds/index.ts";
+import { meets } from "./selectors.ts";
 
 /**
  * Whether a pod's node selector and required node affinity allow a node (component-helpers nodeaffinity,
@@ -26,19 +27,5 @@ function matchesTerm({ matchExpressions = [], matchFields = [] }: NodeSelectorTe
 }
 
 function matches({ key, operator, values = [] }: NodeSelectorRequirement, labels: StringMap): boolean {
-  const value = labels[key];
-  switch (operator) {
-    case "In":
-      return value !== undefined && values.includes(value);
-    case "NotIn":
-      return value === undefined || !values.includes(value);
-    case "Exists":
-      return value !== undefined;
-    case "DoesNotExist":
-      return value === undefined;
-    case "Gt":
-      return value !== undefined && Number(value) > Number(values[0]);
-    case "Lt":
-      return value !== undefined && Number(value) < Number(values[0]);
-  }
+  return meets({ key, operator, values }, labels);
 }
