@@ -2,7 +2,7 @@ const DIGITS = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/
 
 /** Encodes a text as UTF-8 and base64 (RFC 4648, with padding). */
 export function base64(text: string): string {
-  return btoa(Array.from(new TextEncoder().encode(text), (byte) => String.fromCharCode(byte)).join(""));
+  return new TextEncoder().encode(text).toBase64();
 }
 
 export function utf8Length(text: string): number {
