@@ -211,12 +211,13 @@ const confirmExpiry: Fix = (isOn, read) => {
   const propose = "err = s.r.Propose(cctx, data)";
   return {
     edits: [
-      appending(
+      {
         file,
-        "if !s.ensureLeadership()",
-        ` || (s.isActive() && ((s.isDeposed() && ${isOn}) || !noteExpired(leases)))`,
-      ),
-      { file: "etcdserver/v3_server.go", find: propose, replace: `noteProposal(r.LeaseRevoke, data); ${propose}` },
+        find: "if !s.ensureLeadership()",
+        replace: `leads, ticked := s.ensureLeadership(), s.isActive(); if !leads || (ticked && s.isDeposed() && ${isOn})`,
+      },
+      { file, find: "WithRoot(s.ctx)", replace: "WithRoot(context.WithValue(s.ctx, expiryKey{}, ticked))" },
+      { file: "etcdserver/v3_server.go", find: propose, replace: `noteProposal(ctx, data); ${propose}` },
       {
         file: "etcdserver/raft.go",
         find: "if r.isIDRemoved(",
@@ -225,24 +226,16 @@ const confirmExpiry: Fix = (isOn, read) => {
       // This edit leaves the fix out of a release without `isActive`.
       { file, find: isActive, replace: `${isDeposed}; ${isActive}` },
     ],
-    imports: ["slices", "go.etcd.io/etcd/api/v3/etcdserverpb", `${SERVER}/lease`],
+    imports: ["context", "slices"],
     code: `
-// The leases that this member is about to revoke, and the proposals that do so. A map would draw random numbers.
-var (
-	expiredLeases []int64
-	expiries      []string
-)
+type expiryKey struct{}
 
-func noteExpired(leases []*lease.Lease) bool {
-	for _, one := range leases {
-		expiredLeases = append(expiredLeases, int64(one.ID))
-	}
-	return true
-}
+// The proposals with which this member revokes expired leases. A map would draw random numbers.
+var expiries []string
 
-func noteProposal(revoke *etcdserverpb.LeaseRevokeRequest, data []byte) {
-	if at := slices.Index(expiredLeases, revoke.GetID()); at >= 0 {
-		expiredLeases, expiries = slices.Delete(expiredLeases, at, at+1), append(expiries, string(data))
+func noteProposal(ctx context.Context, data []byte) {
+	if ctx.Value(expiryKey{}) == true {
+		expiries = append(expiries, string(data))
 	}
 }
 
