@@ -152,6 +152,16 @@ describe("a postStart hook", () => {
     expect(names(node).sort()).toEqual(["app", "next"]);
   });
 
+  test("that fails is reported before the pod is killed, even if a sidecar is slow to stop", () => {
+    const app = container("app", { postStart: { exec: { command: ["register", "me"] } } });
+    const sidecar = container("proxy", { preStop: { sleep: { seconds: 20 } } }, { restartPolicy: "Always" });
+    const spec = { restartPolicy: "Never", initContainers: [sidecar] };
+    const node = nodeWith([app], [{ image: "app", commandsFail: true }], spec);
+    expect(names(node)).toEqual(["proxy"]);
+    expect(node.status("web")?.state?.terminated).toBeDefined();
+    expect(node.until(() => names(node).length === 0)).toBeLessThan(20);
+  });
+
   test("by http fails while the program does not listen yet", () => {
     const app = container("app", { postStart: { httpGet: { path: "/warm", port: 80 } } });
     const node = nodeWith([app], [{ image: "app", startsAfterUs: SECOND }]);
