@@ -13,7 +13,7 @@ import { isClaimBound, SELECTED_NODE } from "./plugins/claims.ts";
 import { isVolumeUsableAt } from "./plugins/volume-match.ts";
 import { retryPods } from "./queue/queue.ts";
 import { emit, type RequestTag } from "./reporting.ts";
-import { storageKeyOf, type Written, withoutAssumed } from "./storage.ts";
+import { restored, type Written } from "./storage.ts";
 import type { SchedulerTurn } from "./turn.ts";
 import type { BindingCycle, QueuedPod } from "./types.ts";
 
@@ -204,5 +204,5 @@ function bindingFailed(turn: SchedulerTurn, cycle: BindingCycle, message: string
  * RevertAssumedPodVolumes).
  */
 function unreserveVolumes({ state }: SchedulerTurn, { toWrite, written }: BindingCycle): void {
-  for (const object of [...toWrite, ...written]) state.storage = withoutAssumed(state.storage, storageKeyOf(object));
+  state.storage = [...toWrite, ...written].reduce(restored, state.storage);
 }

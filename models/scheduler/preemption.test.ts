@@ -332,6 +332,32 @@ describe("the volumes of a pod", () => {
     expect(bound.spec.claimRef).toMatchObject({ name: "data-p", namespace: "a" });
   });
 
+  test("are free again if they were written, and the binding fails before the informer shows that", () => {
+    const harness = createHarness("pv-1", "pv-2");
+    harness.intercept = (request) => (request.verb === "update" && request.name === "pv-2" ? unavailable() : undefined);
+    const volumes = ["data-p", "data-q"].map((name) => ({ name, persistentVolumeClaim: { claimName: name } }));
+    harness.put(podOf("p", { volumes }));
+    harness.deaf = true;
+    harness.deliver();
+    expect(harness.requests).toContain("update persistentvolumes pv-1");
+    expect(harness.notes).toContain("scheduler/volumes-write-failed");
+    expect(harness.state.storage.volumes.size).toBe(0);
+  });
+
+  test("stay assumed after a failed binding if another pod has assumed a later version", () => {
+    const harness = createHarness();
+    harness.put({ ...late, provisioner: "disks.example" });
+    harness.intercept = (request) => (request.resource === "persistentvolumeclaims" ? null : undefined);
+    harness.put(user("p"));
+    harness.pass(5 * S);
+    const later = harness.put(claim("data-p"));
+    harness.put({ ...user("q"), spec: user("p").spec });
+    for (let i = 0; i < 100 && !harness.notes.includes("scheduler/volumes-write-failed"); i++) harness.pass(S);
+    expect(harness.notes).toContain("scheduler/volumes-write-failed");
+    const versions = mapEntries(harness.state.storage.claims).map(([, { metadata }]) => metadata.resourceVersion);
+    expect(versions).toEqual([later.metadata.resourceVersion]);
+  });
+
   test("make the pod start over if one is deleted while it waits", () => {
     const harness = createHarness("pv-1");
     harness.put(user("p"));

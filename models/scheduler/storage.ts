@@ -24,35 +24,29 @@ export function withAssumed({ claims, volumes }: AssumedStorage, object: Written
     : { claims: mapSet(claims, keyOf(object), object), volumes };
 }
 
-/** Drops the assumed version of a claim or volume, so that the informer's version applies again (Restore). */
-export function withoutAssumed({ claims, volumes }: AssumedStorage, { kind, key }: StorageKey): AssumedStorage {
-  return kind === "PersistentVolume"
-    ? { claims, volumes: mapDelete(volumes, key) }
-    : { claims: mapDelete(claims, key), volumes };
-}
-
-export interface StorageKey {
-  readonly kind: Written["kind"];
-  readonly key: string;
-}
-
-export function storageKeyOf(object: Written): StorageKey {
-  return { kind: object.kind, key: keyOf(object) };
+/**
+ * Drops the assumed version of a claim or volume after a failed binding, so that the informer's version applies again.
+ * Another pod may have assumed a later version meanwhile, which stays (passive_assume_cache.go, Restore).
+ */
+export function restored(storage: AssumedStorage, object: Written): AssumedStorage {
+  return withoutAssumed(storage, object, revisionOf(object));
 }
 
 /**
  * Drops the assumed version of an object when the informer shows a newer one, or the deletion (assume_cache.go, add and
  * delete).
  */
-export function withNews(storage: AssumedStorage, event: InformerEvent): AssumedStorage {
-  const object = event.object as Written;
-  const assumed = mapGet<Written>(
-    (object.kind === "PersistentVolume" ? storage.volumes : storage.claims) as OrderedMap<Written>,
-    event.key,
-  );
-  if (assumed === undefined) return storage;
-  const isNewer = event.type === "deleted" || revisionOf(object) > revisionOf(assumed);
-  return isNewer ? withoutAssumed(storage, { kind: object.kind, key: event.key }) : storage;
+export function withNews(storage: AssumedStorage, { type, object }: Omit<InformerEvent, "key">): AssumedStorage {
+  return withoutAssumed(storage, object, type === "deleted" ? Number.POSITIVE_INFINITY : revisionOf(object) - 1);
+}
+
+function withoutAssumed(storage: AssumedStorage, object: KubeObject, revisionMax: number): AssumedStorage {
+  const { claims, volumes } = storage;
+  const key = keyOf(object);
+  const isVolume = object.kind === "PersistentVolume";
+  const assumed = mapGet<Written>(isVolume ? volumes : claims, key);
+  if (assumed === undefined || revisionOf(assumed) > revisionMax) return storage;
+  return isVolume ? { claims, volumes: mapDelete(volumes, key) } : { claims: mapDelete(claims, key), volumes };
 }
 
 /** The objects of a lister, with assumed versions in place of the stored ones. */

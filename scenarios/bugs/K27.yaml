@@ -8,7 +8,7 @@ properties: [scheduler/bound-pods-passed-filters, scheduler/decisions-are-the-na
 edits:
   - file: models/scheduler/binding.ts
     find: |2
-        for (const object of [...toWrite, ...written]) state.storage = withoutAssumed(state.storage, storageKeyOf(object));
+        state.storage = [...toWrite, ...written].reduce(restored, state.storage);
     replace: ""
 # A volume cannot be written, because the API server dies before the request arrives. By the next attempt, the node of that
 # volume is cordoned, and another node with another volume is free.

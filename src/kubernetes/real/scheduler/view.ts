@@ -22,15 +22,9 @@ import { nodesOf } from "../../../../models/scheduler/framework/snapshot.ts";
 import { note } from "../../../../models/scheduler/notes.ts";
 import { EMPTY_SCHEDULING_QUEUE, placed, queuedPodOf } from "../../../../models/scheduler/queue/places.ts";
 import { updatedSnapshot } from "../../../../models/scheduler/snapshot.ts";
-import {
-  storageKeyOf,
-  type Written,
-  withAssumed,
-  withNews,
-  withoutAssumed,
-} from "../../../../models/scheduler/storage.ts";
+import { restored, type Written, withAssumed, withNews } from "../../../../models/scheduler/storage.ts";
 import type { SchedulerTurn } from "../../../../models/scheduler/turn.ts";
-import type { AssumedStorage, Decision, Nomination, Nominator } from "../../../../models/scheduler/types.ts";
+import type { Decision, Nomination, Nominator } from "../../../../models/scheduler/types.ts";
 import { uidOf } from "../../../../properties/cluster/objects.ts";
 import { fromGo } from "../bridge/forms.ts";
 
@@ -80,8 +74,7 @@ export function cacheObject({ state }: SchedulerTurn, event: Omit<InformerEvent,
     if (old !== null && uidOf(old) !== uidOf(object)) state.cache = removePod(state.cache, uidOf(old));
     if (type === "deleted") state.cache = removePod(state.cache, uidOf(object));
     else if ((object as Pod).spec.nodeName) state.cache = cachePod(state.cache, object as Pod);
-  } else if (resource.startsWith("persistentvolume"))
-    state.storage = withNews(state.storage, { ...event, key: keyOf(object) } as InformerEvent);
+  } else if (resource.startsWith("persistentvolume")) state.storage = withNews(state.storage, event);
 }
 
 /** A scheduler sends the binding of a pod after it has written the pod's claims and volumes. */
@@ -146,13 +139,6 @@ export function follow(turn: SchedulerTurn, report: SchedulerReport): void {
     case "preemptionFailed":
       turn.note(note.preemptionFailed);
   }
-}
-
-/** Another pod may have assumed a later version meanwhile, which stays (passive_assume_cache.go, Restore). */
-function restored(storage: AssumedStorage, object: Written): AssumedStorage {
-  const assumed = mapGet<Written>(object.kind === "PersistentVolume" ? storage.volumes : storage.claims, keyOf(object));
-  const isSame = assumed?.metadata.resourceVersion === object.metadata.resourceVersion;
-  return isSame ? withoutAssumed(storage, storageKeyOf(object)) : storage;
 }
 
 function decide({ state }: SchedulerTurn, result: Partial<Decision>): void {
