@@ -155,9 +155,12 @@ export function endGaveUp(turn: ClientTurn, session: SessionDraft, work: Work, c
  * Throws an assertion error. Request kinds that hold neither a lock nor a lease use this function as their `held`
  * callback, which signals the end of the holding time and so must never be called for them.
  */
-export function holdsNothing(turn: ClientTurn, { index }: SessionDraft): void {
+function holdsNothing(turn: ClientTurn, { index }: SessionDraft): void {
   assert(false, `session ${index} of ${turn.state.config.id} holds nothing`);
 }
+
+/** The callbacks of a kind of request that holds nothing, and that ends as soon as one of its calls does not succeed. */
+export const RECIPE_DEFAULTS = { unknown: endUnknown, failed: endFailed, gaveUp: endGaveUp, held: holdsNothing };
 
 /**
  * Asserts that the response has the given kind, and narrows its type. A response of another kind than the call's is a

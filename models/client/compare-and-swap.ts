@@ -1,17 +1,6 @@
 import type { Draft } from "../kernel/index.ts";
 import type { Key, KeyValue, StoreResponse } from "../store/types.ts";
-import {
-  EMPTY_MEMO,
-  endFailed,
-  endGaveUp,
-  endUnknown,
-  expectKind,
-  finish,
-  goBack,
-  goOn,
-  holdsNothing,
-  succeed,
-} from "./calls.ts";
+import { EMPTY_MEMO, endUnknown, expectKind, finish, goBack, goOn, RECIPE_DEFAULTS, succeed } from "./calls.ts";
 import { note } from "./notes.ts";
 import type { Recipe, WorkOf } from "./recipe.ts";
 import { numberOf, put, rangeOf, reads, unchanged, writeIf } from "./requests.ts";
@@ -25,6 +14,7 @@ import type { ClientTurn, SessionDraft } from "./turn.ts";
  * could not tell who wrote it.
  */
 export const increment: Recipe<WorkOf<"increment">> = {
+  ...RECIPE_DEFAULTS,
   begin: (turn, session, work) => goOn(turn, session, "read", EMPTY_MEMO, rangeOf(work.request.key)),
   answered(turn, session, work, answer) {
     const { key } = work.request;
@@ -46,9 +36,6 @@ export const increment: Recipe<WorkOf<"increment">> = {
   },
   unknown: (turn, session, work, error) =>
     finish(turn, session, "unknown", error?.code ?? null, work.memo.next!, error),
-  failed: endFailed,
-  gaveUp: endGaveUp,
-  held: holdsNothing,
 };
 
 /**
@@ -56,6 +43,7 @@ export const increment: Recipe<WorkOf<"increment">> = {
  * enough and neither account has changed since the read. After a conflict, it reads them again.
  */
 export const transfer: Recipe<WorkOf<"transfer">> = {
+  ...RECIPE_DEFAULTS,
   begin: readAccounts,
   answered(turn, session, work, answer) {
     const { from, to } = work.request;
@@ -71,9 +59,6 @@ export const transfer: Recipe<WorkOf<"transfer">> = {
     if (work.step === "read") endUnknown(turn, session, work, error);
     else finish(turn, session, "unknown", error?.code ?? null, work.request.amount, error);
   },
-  failed: endFailed,
-  gaveUp: endGaveUp,
-  held: holdsNothing,
 };
 
 function readAccounts(turn: ClientTurn, session: SessionDraft, work: Draft<WorkOf<"transfer">>): void {

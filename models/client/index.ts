@@ -1,7 +1,7 @@
-import { type ClockReading, type Input, type Machine, ModelBug, type Step } from "../kernel/index.ts";
+import { type Machine, ModelBug } from "../kernel/index.ts";
 import { boot } from "./boot.ts";
 import { step } from "./step.ts";
-import type { ClientConfig, ClientState, ClientTypes } from "./types.ts";
+import type { ClientTypes } from "./types.ts";
 
 export { CLIENT_NOTES } from "./notes.ts";
 export type * from "./types.ts";
@@ -12,17 +12,9 @@ export type * from "./types.ts";
  * README lists the rules, and what is not modelled.
  */
 export const storeClient: Machine<ClientTypes> = {
-  boot(_durable: null, config: ClientConfig, clock: ClockReading): Step<ClientTypes> {
-    return boot(config, clock);
-  },
-  step(state: ClientState, input: Input<ClientTypes>): Step<ClientTypes> {
-    return step(state, input);
-  },
-  disk: {
-    empty: null,
-    write: nothingIsWritten,
-    pieces: nothingIsWritten,
-  },
+  boot: (_durable, config, clock) => boot(config, clock),
+  step,
+  disk: { empty: null, write: nothingIsWritten, pieces: nothingIsWritten },
 };
 
 /** Throws, because a client keeps nothing on disk and must never write a record. */

@@ -1,15 +1,4 @@
-import {
-  EMPTY_MEMO,
-  endFailed,
-  endGaveUp,
-  endUnknown,
-  expectKind,
-  finish,
-  goBack,
-  goOn,
-  holdsNothing,
-  succeed,
-} from "./calls.ts";
+import { EMPTY_MEMO, expectKind, finish, goBack, goOn, RECIPE_DEFAULTS, succeed } from "./calls.ts";
 import { note } from "./notes.ts";
 import type { Recipe, WorkOf } from "./recipe.ts";
 import { createdAt, oldest, put, rangeUnder, unchanged, writeIf } from "./requests.ts";
@@ -21,6 +10,7 @@ import type { ClientState } from "./types.ts";
  * second time.
  */
 export const enqueue: Recipe<WorkOf<"enqueue">> = {
+  ...RECIPE_DEFAULTS,
   begin(turn, session, work) {
     const { queue, value } = work.request;
     const key = `${queue}/${uniqueName(turn.state)}`;
@@ -32,10 +22,6 @@ export const enqueue: Recipe<WorkOf<"enqueue">> = {
     if (!expectKind(answer, "txn").succeeded) turn.note(note.casConflict);
     succeed(turn, session, null, answer);
   },
-  unknown: endUnknown,
-  failed: endFailed,
-  gaveUp: endGaveUp,
-  held: holdsNothing,
 };
 
 /**
@@ -51,6 +37,7 @@ function uniqueName({ bootedAt, ids, config }: ClientState): string {
  * queue again (etcd, contrib/recipes, claimFirstKey).
  */
 export const dequeue: Recipe<WorkOf<"dequeue">> = {
+  ...RECIPE_DEFAULTS,
   begin: (turn, session, work) => goOn(turn, session, "read", EMPTY_MEMO, rangeUnder(work.request.queue)),
   answered(turn, session, work, answer) {
     if (work.step === "read") {
@@ -71,7 +58,4 @@ export const dequeue: Recipe<WorkOf<"dequeue">> = {
   },
   unknown: (turn, session, work, error) =>
     finish(turn, session, "unknown", error?.code ?? null, work.memo.value!, error),
-  failed: endFailed,
-  gaveUp: endGaveUp,
-  held: holdsNothing,
 };

@@ -1,15 +1,5 @@
 import type { StoreRequest } from "../store/types.ts";
-import {
-  EMPTY_MEMO,
-  endFailed,
-  endGaveUp,
-  endUnknown,
-  expectKind,
-  goBack,
-  goOn,
-  holdsNothing,
-  succeed,
-} from "./calls.ts";
+import { EMPTY_MEMO, expectKind, goBack, goOn, RECIPE_DEFAULTS, succeed } from "./calls.ts";
 import { note } from "./notes.ts";
 import type { Recipe, WorkOf } from "./recipe.ts";
 import { put, rangeOf, rangeUnder } from "./requests.ts";
@@ -20,6 +10,7 @@ import { put, rangeOf, rangeUnder } from "./requests.ts";
  * put may still be applied, but that is harmless in a grow-only set.
  */
 export const setAdd: Recipe<WorkOf<"setAdd">> = {
+  ...RECIPE_DEFAULTS,
   begin: (turn, session, work) => goOn(turn, session, "put", EMPTY_MEMO, putOf(work)),
   answered(turn, session, work, answer) {
     if (work.step === "put") succeed(turn, session, null, expectKind(answer, "put"));
@@ -35,9 +26,6 @@ export const setAdd: Recipe<WorkOf<"setAdd">> = {
     work.doubtful = true;
     goBack(turn, session, "look", EMPTY_MEMO, rangeOf(`${set}/${element}`));
   },
-  failed: endFailed,
-  gaveUp: endGaveUp,
-  held: holdsNothing,
 };
 
 function putOf({ request: { set, element } }: WorkOf<"setAdd">): StoreRequest {
@@ -46,14 +34,11 @@ function putOf({ request: { set, element } }: WorkOf<"setAdd">): StoreRequest {
 
 /** Reads all elements, in the order of their keys. */
 export const setRead: Recipe<WorkOf<"setRead">> = {
+  ...RECIPE_DEFAULTS,
   begin: (turn, session, work) => goOn(turn, session, "read", EMPTY_MEMO, rangeUnder(work.request.set)),
   answered(turn, session, work, answer) {
     const prefix = work.request.set.length + 1;
     const elements = expectKind(answer, "range").kvs.map(({ key }) => key.slice(prefix));
     succeed(turn, session, elements, answer);
   },
-  unknown: endUnknown,
-  failed: endFailed,
-  gaveUp: endGaveUp,
-  held: holdsNothing,
 };
