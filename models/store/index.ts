@@ -1,16 +1,7 @@
-import type { ClockReading, Input, Machine, Step } from "../kernel/index.ts";
+import type { Machine } from "../kernel/index.ts";
 import { storeDisk } from "./backend.ts";
 import { boot, step } from "./member.ts";
-import type {
-  Command,
-  CommandText,
-  MemberConfig,
-  MemberRules,
-  MemberState,
-  MemberTypes,
-  RaftRules,
-  StoreDurable,
-} from "./types.ts";
+import type { Command, CommandText, MemberRules, MemberTypes, RaftRules } from "./types.ts";
 
 export { STORE_NOTES } from "./notes.ts";
 export { INITIAL_STORE } from "./state.ts";
@@ -31,12 +22,8 @@ export const JSON_COMMANDS: CommandText = {
 export function storeMember(raft: RaftRules, commands: CommandText = JSON_COMMANDS): Machine<MemberTypes> {
   const rules: MemberRules = { ...raft, commands };
   return {
-    boot(durable: StoreDurable, config: MemberConfig, clock: ClockReading): Step<MemberTypes> {
-      return boot(rules, durable, config, clock);
-    },
-    step(state: MemberState, input: Input<MemberTypes>): Step<MemberTypes> {
-      return step(rules, state, input);
-    },
+    boot: (durable, config, clock) => boot(rules, durable, config, clock),
+    step: (state, input) => step(rules, state, input),
     disk: storeDisk(rules),
   };
 }

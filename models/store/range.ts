@@ -1,4 +1,4 @@
-import { mapGet, type OrderedMap } from "../kernel/index.ts";
+import { copyWith, mapGet, type OrderedMap } from "../kernel/index.ts";
 import { eachLive } from "./key-range.ts";
 import { errorResponse } from "./state.ts";
 import type { ErrorCode, ErrorResponse, KeyValue, RangeRequest, RangeResponse, Revision, StoreState } from "./types.ts";
@@ -57,12 +57,5 @@ function readKey(
 }
 
 function withoutValue(kv: KeyValue): KeyValue {
-  return {
-    key: kv.key,
-    value: "",
-    createRevision: kv.createRevision,
-    modRevision: kv.modRevision,
-    version: kv.version,
-    lease: kv.lease,
-  };
+  return copyWith(kv, { value: "" });
 }
