@@ -36,11 +36,6 @@ const TICK = "tick";
 const FIRST_PORT = 32_768;
 const PORTS = 28_232;
 
-const NO_TUPLE: Omit<Tuple, "protocol" | "source" | "destinationPort"> = Object.freeze({
-  sourcePort: 0,
-  destination: "",
-});
-
 export const TRAFFIC_CLIENT_DEFAULTS = Object.freeze({
   kind: "trafficClient",
   domain: "cluster.local",
@@ -160,11 +155,9 @@ function nextDue(state: TrafficClientState): Micros {
 }
 
 function tick(turn: ClientTurn): void {
-  const late: TrafficPending[] = [];
   mapEach(turn.state.pending, "", null, (pending) => {
-    if (pending.deadline <= turn.now) late.push(pending);
+    if (pending.deadline <= turn.now) end(turn, pending, "timedOut", "");
   });
-  for (const pending of late) end(turn, pending, "timedOut", "");
   turn.config.plans.forEach((plan, at) => {
     const due = planDue(turn.state, at);
     if (due === 0 || due > turn.now) return;
@@ -193,12 +186,8 @@ function begin(turn: ClientTurn, plan: TrafficPlan, at: number): void {
     return;
   }
   if (target.kind === "address" || target.kind === "node") {
-    connect(
-      turn,
-      plan,
-      { ...base, id: "", stage: "open", flow: null },
-      target.kind === "address" ? target.address : "",
-    );
+    const address = target.kind === "address" ? target.address : "";
+    connect(turn, plan, { ...base, id: "", stage: "open", flow: null }, address);
     return;
   }
   const id = turn.newId();
@@ -305,7 +294,8 @@ function end(turn: ClientTurn, pending: TrafficPending, outcome: TrafficOutcome,
       kind: "netPacket",
       packet: { id: turn.newId(), tuple: flow.tuple, step: "close", peer: flow.peer },
     });
-  const unsent: Tuple = { ...NO_TUPLE, protocol: plan.protocol, source: config.address, destinationPort: plan.port };
+  const { protocol, port: destinationPort } = plan;
+  const unsent: Tuple = { sourcePort: 0, destination: "", protocol, source: config.address, destinationPort };
   const result = {
     number: pending.number,
     plan: plan.name,

@@ -1,12 +1,4 @@
-import {
-  type BootReading,
-  type ClockReading,
-  type Input,
-  type Machine,
-  ModelBug,
-  type ProcessId,
-  type Step,
-} from "../kernel/index.ts";
+import { type ClockReading, type Machine, ModelBug, type ProcessId } from "../kernel/index.ts";
 import { Api } from "../machinery/client/api.ts";
 import { informer } from "../machinery/client/informer-spec.ts";
 import { ApiClientTurn } from "../machinery/client/turn.ts";
@@ -15,7 +7,7 @@ import type { EndpointSlice, Namespace, Service } from "../machinery/kinds/index
 
 import { answerOf, type DnsView, SERVFAIL } from "./dns.ts";
 import { dnsNote as note } from "./notes.ts";
-import type { DnsConfig, DnsMessage, DnsResult, DnsState, DnsTypes } from "./types.ts";
+import type { DnsMessage, DnsResult, DnsState, DnsTypes } from "./types.ts";
 
 type DnsQuery = Extract<DnsMessage, { readonly kind: "dnsQuery" }>;
 
@@ -39,12 +31,12 @@ function copyOf({ config, api }: DnsState): DnsState {
 
 /** CoreDNS with its plugin `kubernetes`. It answers from its informers, which may be behind. */
 export const dnsServer: Machine<DnsTypes> = {
-  boot(_durable: null, config: DnsConfig, reading: BootReading): Step<DnsTypes> {
+  boot(_durable, config, reading) {
     const turn = new DnsTurn(reading, { kind: "dns", config, api: Api.boot(config.api, reading.now) });
     turn.api.start();
     return turn.end();
   },
-  step(state: DnsState, input: Input<DnsTypes>): Step<DnsTypes> {
+  step(state, input) {
     const turn = new DnsTurn(input, state);
     if (turn.api.take(input) === null && input.kind === "receive") {
       const message = input.message as DnsMessage;

@@ -27,4 +27,4 @@ export const note = {
   noRoute: define("proxy/packet/no-route"),
 } as const;
 
-export const NOTE_NAMES: readonly string[] = noteNames(note);
+export const PROXY_NOTES: readonly string[] = noteNames(note);

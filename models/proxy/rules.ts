@@ -26,7 +26,7 @@ function ruleOf(
   port: ServicePort,
   slices: readonly EndpointSlice[],
   here: NodeTopology,
-) {
+): PortRule {
   const { protocol = "TCP", name: portName = "", nodePort = 0 } = port;
   const isAccessible = spec.type === "NodePort" || spec.type === "LoadBalancer";
   const externalIPs = spec.externalIPs ?? [];
@@ -42,7 +42,7 @@ function ruleOf(
     local: internalLocal || (externalLocal && isExternal),
   };
   const { cluster, local, hasAny } = categorize(endpoints, uses, here);
-  const rule: PortRule = {
+  return {
     service: `${metadata.namespace ?? ""}/${metadata.name}`,
     portName,
     protocol: protocol as Protocol,
@@ -61,7 +61,6 @@ function ruleOf(
     hasAny,
     serving: endpoints.filter(({ serving }) => serving).map(({ target }) => targetKey(target)),
   };
-  return rule;
 }
 
 function affinityOf({ sessionAffinity, sessionAffinityConfig }: Service["spec"]): number {

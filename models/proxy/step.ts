@@ -73,14 +73,6 @@ export function step(state: ProxyState, input: Input<ProxyTypes>): Step<ProxyTyp
 }
 
 function receive(turn: ProxyTurn, from: string, message: NetworkMessage): void {
-  switch (message.kind) {
-    case "netPacket":
-      takePacket(turn, from, message.packet);
-      return;
-    case "netDelivered":
-      takeDelivered(turn, message);
-      return;
-    default:
-      return;
-  }
+  if (message.kind === "netPacket") takePacket(turn, from, message.packet);
+  else if (message.kind === "netDelivered") takeDelivered(turn, message);
 }

@@ -31,9 +31,6 @@ export function observe(turn: ProxyTurn, event: InformerEvent): void {
       return;
     case "nodes":
       nodeChanged(turn, event);
-      return;
-    default:
-      return;
   }
 }
 
