@@ -41,9 +41,7 @@ export function boot(durable: RuntimeDurable, config: RuntimeConfig, reading: Bo
  */
 function hostRestarted(turn: RuntimeTurn): void {
   turn.note(note.hostRestarted);
-  for (const container of turn.state.containers)
-    if (container.state === "running") turn.keepContainer(exited(container, turn.plugin.lostExitCode, turn.wall));
-  stopSandboxes(turn);
+  stopAll(turn, turn.plugin.lostExitCode);
 }
 
 /**
@@ -61,12 +59,12 @@ function daemonRestarted(turn: RuntimeTurn): void {
     return;
   }
   turn.note(note.daemonKilled);
-  for (const container of turn.state.containers)
-    if (container.state === "running") turn.keepContainer(exited(container, 137, turn.wall));
-  stopSandboxes(turn);
+  stopAll(turn, 137);
 }
 
-function stopSandboxes(turn: RuntimeTurn): void {
+function stopAll(turn: RuntimeTurn, exitCode: number): void {
+  for (const container of turn.state.containers)
+    if (container.state === "running") turn.keepContainer(exited(container, exitCode, turn.wall));
   for (const sandbox of turn.state.sandboxes)
     if (sandbox.state === "ready") turn.keepSandbox({ ...sandbox, state: "notReady", ip: "" });
 }

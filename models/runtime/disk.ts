@@ -35,9 +35,6 @@ export const runtimeDisk: DiskFormat<RuntimeTypes> = {
 
 /** Replaces the item with the same id, or appends the new one. */
 export function withItem<T extends { readonly id: string }>(items: readonly T[], item: T): readonly T[] {
-  const copy = items.slice();
-  const at = copy.findIndex(({ id }) => id === item.id);
-  if (at < 0) copy.push(item);
-  else copy[at] = item;
-  return copy;
+  const at = items.findIndex(({ id }) => id === item.id);
+  return at < 0 ? [...items, item] : items.with(at, item);
 }

@@ -27,7 +27,7 @@ export function runHook(turn: RuntimeTurn, from: ProcessId, id: RequestId, reque
   turn.note(note.hookRuns);
   const hangs = request.command.length === 0 && listening(turn, behaviour, container) === "hangs";
   const dueNow = hangs ? 0 : dueAfter(turn.now, durationOf(behaviour, request));
-  turn.state.operations = [...turn.state.operations, { id, from, request, dueNow }];
+  turn.defer(from, id, request, dueNow);
 }
 
 function listening(turn: RuntimeTurn, behaviour: Behaviour, container: RuntimeContainer) {

@@ -1,19 +1,10 @@
-import type { ProcessId, RequestId } from "../kernel/index.ts";
 import { nextAddress } from "./addresses.ts";
 import { forget, killAllIn } from "./containers.ts";
 import { note } from "./notes.ts";
-import type { RuntimeTurn } from "./turn.ts";
-import type { CriRequest } from "./types.ts";
-
-type RequestOf<K extends CriRequest["kind"]> = CriRequest & { readonly kind: K };
+import type { CallHandler } from "./turn.ts";
 
 /** Starts a sandbox, with its own address unless it is on the host's network (CRI RunPodSandbox). */
-export function runPodSandbox(
-  turn: RuntimeTurn,
-  from: ProcessId,
-  id: RequestId,
-  request: RequestOf<"runPodSandbox">,
-): void {
+export const runPodSandbox: CallHandler<"runPodSandbox"> = (turn, from, id, request) => {
   const { podUid, podNamespace, podName, attempt, hostNetwork, hostPorts } = request;
   let ip = "";
   if (!hostNetwork) {
@@ -46,18 +37,13 @@ export function runPodSandbox(
   });
   turn.note(note.sandboxStarted);
   turn.answer(from, id, { kind: "sandbox", sandboxId }, podUid);
-}
+};
 
 /**
  * Sets the pod CIDR for new sandboxes. Existing sandboxes keep their addresses (CRI UpdateRuntimeConfig; kindnet writes
  * its node's CIDR into the CNI configuration whenever that changes).
  */
-export function updateRuntimeConfig(
-  turn: RuntimeTurn,
-  from: ProcessId,
-  id: RequestId,
-  { podCIDR }: RequestOf<"updateRuntimeConfig">,
-): void {
+export const updateRuntimeConfig: CallHandler<"updateRuntimeConfig"> = (turn, from, id, { podCIDR }) => {
   if (podCIDR !== turn.state.podCIDR) {
     turn.note(turn.state.podCIDR === "" ? note.networkReady : note.networkChanged);
     turn.state.podCIDR = podCIDR;
@@ -65,15 +51,10 @@ export function updateRuntimeConfig(
     turn.persist({ kind: "network", podCIDR }, true);
   }
   turn.answer(from, id, { kind: "done" });
-}
+};
 
 /** Kills the containers of a sandbox, and frees its address (CNI DEL). */
-export function stopPodSandbox(
-  turn: RuntimeTurn,
-  from: ProcessId,
-  id: RequestId,
-  { sandboxId }: RequestOf<"stopPodSandbox">,
-): void {
+export const stopPodSandbox: CallHandler<"stopPodSandbox"> = (turn, from, id, { sandboxId }) => {
   const sandbox = turn.state.sandboxes.find((one) => one.id === sandboxId);
   if (sandbox === undefined || sandbox.state === "notReady") {
     turn.answer(from, id, { kind: "done" });
@@ -83,15 +64,10 @@ export function stopPodSandbox(
   turn.keepSandbox({ ...sandbox, state: "notReady", ip: "" });
   turn.note(note.sandboxStopped);
   turn.answer(from, id, { kind: "done" }, sandbox.podUid);
-}
+};
 
 /** Kills the containers of a sandbox, and removes them together with it. */
-export function removePodSandbox(
-  turn: RuntimeTurn,
-  from: ProcessId,
-  id: RequestId,
-  { sandboxId }: RequestOf<"removePodSandbox">,
-): void {
+export const removePodSandbox: CallHandler<"removePodSandbox"> = (turn, from, id, { sandboxId }) => {
   const sandbox = turn.state.sandboxes.find((one) => one.id === sandboxId);
   if (sandbox === undefined) {
     turn.answer(from, id, { kind: "done" });
@@ -105,4 +81,4 @@ export function removePodSandbox(
     turn.state.stalled = turn.state.stalled.filter(({ podUid }) => podUid !== sandbox.podUid);
   turn.note(note.sandboxRemoved);
   turn.answer(from, id, { kind: "done" }, sandbox.podUid);
-}
+};

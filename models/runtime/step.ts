@@ -1,5 +1,4 @@
 import { type Input, ModelBug, type ProcessId, type RequestId, type Step, unreachable } from "../kernel/index.ts";
-import type { Uid } from "../machinery/kinds/index.ts";
 import { behaviourOf } from "./behaviours.ts";
 import {
   beginCreate,
@@ -148,7 +147,7 @@ function take(turn: RuntimeTurn, from: ProcessId, id: RequestId, request: CriReq
 }
 
 function later(turn: RuntimeTurn, from: ProcessId, id: RequestId, request: CriRequest, us: number): void {
-  turn.state.operations = [...turn.state.operations, { id, from, request, dueNow: dueAfter(turn.now, us) }];
+  turn.defer(from, id, request, dueAfter(turn.now, us));
 }
 
 /**
@@ -161,18 +160,10 @@ function list(turn: RuntimeTurn, from: ProcessId, id: RequestId, sinceVersion: n
     turn.answer(from, id, { kind: "unchanged" });
     return;
   }
-  const uids: Uid[] = [];
-  for (const { podUid } of turn.state.sandboxes) if (!uids.includes(podUid)) uids.push(podUid);
+  const { sandboxes, images, podCIDR } = turn.state;
   const { name: runtime, restartUnit } = turn.plugin;
-  const pods = uids.map((uid) => turn.snapshot(uid));
-  turn.answer(from, id, {
-    kind: "list",
-    runtime,
-    restartUnit,
-    pods,
-    images: turn.state.images,
-    podCIDR: turn.state.podCIDR,
-  });
+  const pods = [...new Set(sandboxes.map(({ podUid }) => podUid))].map((uid) => turn.snapshot(uid));
+  turn.answer(from, id, { kind: "list", runtime, restartUnit, pods, images, podCIDR });
 }
 
 function endPull(turn: RuntimeTurn, from: ProcessId, id: RequestId, image: string): void {

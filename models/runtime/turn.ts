@@ -4,6 +4,7 @@ import { withItem } from "./disk.ts";
 import { pluginOf, type RuntimePlugin } from "./plugin.ts";
 import type {
   ContainerId,
+  CriRequest,
   CriResult,
   PodSnapshot,
   RuntimeConfig,
@@ -15,6 +16,16 @@ import type {
 
 /** The name of a runtime's only timer, which fires when the next program exits or the next operation is due. */
 export const RUNTIME_TIMER = "runtime";
+
+export type RequestOf<K extends CriRequest["kind"]> = CriRequest & { readonly kind: K };
+
+/** Handles one kind of request in the call `id` of the process `from`. */
+export type CallHandler<K extends CriRequest["kind"]> = (
+  turn: RuntimeTurn,
+  from: ProcessId,
+  id: RequestId,
+  request: RequestOf<K>,
+) => void;
 
 /** The working state of a runtime during one step. */
 export class RuntimeTurn extends Turn<RuntimeTypes> {
@@ -60,6 +71,11 @@ export class RuntimeTurn extends Turn<RuntimeTypes> {
       sandboxes: this.state.sandboxes.filter((sandbox) => sandbox.podUid === podUid).reverse(),
       containers: this.state.containers.filter((container) => container.podUid === podUid),
     };
+  }
+
+  /** Keeps a call in progress until `dueNow`, or forever if that is 0. */
+  defer(from: ProcessId, id: RequestId, request: CriRequest, dueNow: number): void {
+    this.state.operations = [...this.state.operations, { id, from, request, dueNow }];
   }
 
   /** Answers a call. `changed` is the pod that the call has changed: the answer carries its new snapshot. */
