@@ -1,8 +1,8 @@
 import { mapEach } from "../kernel/index.ts";
-import { type HostPort, hostPortsOf, portsConflict } from "../machinery/host-ports.ts";
-import type { Pod, ResourceList, Taint, Toleration } from "../machinery/kinds/index.ts";
+import { hostPortsOf, portsConflict } from "../machinery/host-ports.ts";
+import type { Pod, Taint, Toleration } from "../machinery/kinds/index.ts";
 import { fitsNode } from "../machinery/node-affinity.ts";
-import { type PodRequests, podRequests, qosClass } from "../machinery/pods.ts";
+import { type PodRequests, podRequests, qosClass, requestOf } from "../machinery/pods.ts";
 import { milliValue, value } from "../machinery/quantity.ts";
 import { MEMORY_PRESSURE_TAINT } from "../machinery/well-known.ts";
 import { isCritical } from "./priority.ts";
@@ -33,10 +33,7 @@ export function rejectionOf(turn: KubeletTurn, pod: Pod): Rejection | null {
 function pressureRejection(turn: KubeletTurn, pod: Pod): Rejection | null {
   if (!turn.state.node.memoryPressure || isCritical(pod)) return null;
   if (qosClass(pod) !== "BestEffort") return null;
-  const tolerates = (pod.spec.tolerations ?? []).some((toleration) =>
-    isTolerated({ key: MEMORY_PRESSURE_TAINT, effect: "NoSchedule" }, toleration),
-  );
-  if (tolerates) return null;
+  if (tolerates(pod, { key: MEMORY_PRESSURE_TAINT, effect: "NoSchedule" })) return null;
   return { reason: "Evicted", message: "The node had condition: [MemoryPressure]. " };
 }
 
@@ -58,7 +55,7 @@ function nodeRejection(turn: KubeletTurn, pod: Pod): Rejection | null {
   }
   for (const taint of node?.spec?.taints ?? []) {
     if (taint.effect !== "NoExecute") continue;
-    if ((pod.spec.tolerations ?? []).some((toleration) => isTolerated(taint, toleration))) continue;
+    if (tolerates(pod, taint)) continue;
     const message = "Predicate TaintToleration failed: node(s) had taints that the pod didn't tolerate";
     return { reason: "TaintToleration", message };
   }
@@ -72,11 +69,12 @@ function nodeRejection(turn: KubeletTurn, pod: Pod): Rejection | null {
 function isPortTaken(turn: KubeletTurn, pod: Pod): boolean {
   const wanted = hostPortsOf(pod);
   if (wanted.length === 0) return false;
-  const used: HostPort[] = [];
-  mapEach(turn.state.workers, "", null, (worker) => {
-    if (isActive(turn, worker)) used.push(...hostPortsOf(worker.pod));
-  });
+  const used = activeWorkers(turn).flatMap((worker) => hostPortsOf(worker.pod));
   return wanted.some((port) => portsConflict(port, used));
+}
+
+function tolerates({ spec }: Pod, taint: Taint): boolean {
+  return (spec.tolerations ?? []).some((toleration) => isTolerated(taint, toleration));
 }
 
 function isTolerated({ key, value: taintValue = "", effect }: Taint, toleration: Toleration): boolean {
@@ -106,32 +104,30 @@ function rejectionFor({ resource, requested, used, capacity }: Shortage): Reject
  * kubernetes#106884). Extended resources that the node does not know are ignored (removeMissingExtendedResources).
  */
 export function shortagesOf(turn: KubeletTurn, pod: Pod): readonly Shortage[] {
-  const used = { pods: 0, cpu: 0, memory: 0, "ephemeral-storage": 0 };
-  const others: Record<string, number> = {};
-  mapEach(turn.state.workers, "", null, (worker) => {
-    if (!isActive(turn, worker)) return;
-    used.pods += 1;
-    used.cpu += worker.requests.milliCpu;
-    used.memory += worker.requests.memoryBytes;
-    used["ephemeral-storage"] += worker.requests.ephemeralStorageBytes;
-    for (const name of Object.keys(worker.requests.others))
-      others[name] = (others[name] ?? 0) + worker.requests.others[name]!;
-  });
+  const active = activeWorkers(turn);
   const wanted = podRequests(pod);
   const { allocatable } = turn.config;
-  const known = othersOf(wanted).filter((name) => allocatable[name] !== undefined);
-  const checks: readonly (readonly [resource: string, requested: number, used: number])[] = [
-    ["pods", 1, used.pods],
-    ["cpu", wanted.milliCpu, used.cpu],
-    ["memory", wanted.memoryBytes, used.memory],
-    ["ephemeral-storage", wanted.ephemeralStorageBytes, used["ephemeral-storage"]],
-    ...known.map((name) => [name, wanted.others[name]!, others[name] ?? 0] as const),
-  ];
-  return checks.flatMap(([resource, requested, inUse]) => {
-    const capacity = amountOf(allocatable, resource);
-    const missing = requested + inUse - capacity;
-    return requested === 0 || missing <= 0 ? [] : [{ resource, requested, used: inUse, capacity, missing }];
+  const known = Object.keys(wanted.others).filter((name) => allocatable[name] !== undefined);
+  return ["pods", "cpu", "memory", "ephemeral-storage", ...known].flatMap((resource) => {
+    const requested = amountOf(wanted, resource);
+    const used = active.reduce((sum, { requests }) => sum + amountOf(requests, resource), 0);
+    const capacity = resource === "cpu" ? milliValue(allocatable[resource]) : value(allocatable[resource]);
+    const missing = requested + used - capacity;
+    return requested === 0 || missing <= 0 ? [] : [{ resource, requested, used, capacity, missing }];
   });
+}
+
+/** The amount of a resource that a pod with these requests takes. Every pod takes one of the node's `pods`. */
+export function amountOf(requests: PodRequests, resource: string): number {
+  return resource === "pods" ? 1 : requestOf(requests, resource);
+}
+
+function activeWorkers(turn: KubeletTurn): readonly PodWorker[] {
+  const active: PodWorker[] = [];
+  mapEach(turn.state.workers, "", null, (worker) => {
+    if (isActive(turn, worker)) active.push(worker);
+  });
+  return active;
 }
 
 function isActive(turn: KubeletTurn, worker: PodWorker): boolean {
@@ -146,14 +142,6 @@ function holdsNothing(turn: KubeletTurn, { cause, uid }: PodWorker): boolean {
   if (cause !== "rejected" && cause !== "terminal") return false;
   const { sandboxes, containers } = turn.snapshot(uid);
   return sandboxes.every(({ state }) => state !== "ready") && containers.every(({ state }) => state !== "running");
-}
-
-function othersOf({ others }: PodRequests): readonly string[] {
-  return Object.keys(others).sort();
-}
-
-function amountOf(list: ResourceList, name: string): number {
-  return name === "cpu" ? milliValue(list[name]) : value(list[name]);
 }
 
 /** Compares pods by creation time, which is the order in which they are admitted (kubelet.go, HandlePodAdditions). */

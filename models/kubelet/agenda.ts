@@ -35,10 +35,6 @@ export function dueOf(agenda: Agenda, name: string): Micros {
   return index < 0 ? 0 : agenda[index]!.at;
 }
 
-export function firstDue(agenda: Agenda): Due | null {
-  return agenda.length === 0 ? null : agenda[0]!;
-}
-
 function indexOf(agenda: Agenda, name: string): number {
   for (let i = 0; i < agenda.length; i++) if (agenda[i]!.name === name) return i;
   return -1;

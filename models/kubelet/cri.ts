@@ -81,17 +81,13 @@ function runtimeEnded(turn: KubeletTurn): void {
 }
 
 function allCallsBroke(turn: KubeletTurn): void {
-  const calls: CriCall[] = [];
   mapEach(turn.state.calls, "", null, (call) => {
-    calls.push(call);
-  });
-  for (const call of calls) {
-    if (call.isSleep) continue;
+    if (call.isSleep) return;
     turn.takeCall(call.id);
     // A call that was made after the runtime's end may have reached its successor.
     if (startsSomething(call)) turn.send(turn.config.runtime, { kind: "criCancel", id: call.id });
     callBroke(turn, call, "connection to the runtime is broken");
-  }
+  });
 }
 
 function startsSomething({ what }: CriCall): boolean {
@@ -119,11 +115,7 @@ function forgetView(turn: KubeletTurn, incarnation: number): void {
 
 /** Lists all pods of the runtime, unless such a call is in progress. */
 export function relist(turn: KubeletTurn): void {
-  let isUnderWay = false;
-  mapEach(turn.state.calls, "", null, ({ what }) => {
-    if (what === "list") isUnderWay = true;
-  });
-  if (isUnderWay) return;
+  if (turn.isCalling("list")) return;
   const sinceVersion = turn.state.runtime.isSynced ? turn.state.runtime.version : -1;
   turn.ask("", "", { kind: "list", sinceVersion });
   turn.due(RELIST_DUE, turn.now + turn.config.relistUs);
@@ -221,7 +213,7 @@ export function callTimedOut(turn: KubeletTurn, id: RequestId): void {
   turn.send(turn.config.runtime, { kind: "criCancel", id });
   if (call.what === "probe") {
     turn.note(note.probeTimedOut);
-    probeAnswered(turn, call, id, false);
+    probeAnswered(turn, call, false);
     return;
   }
   turn.note(note.callTimedOut);
@@ -246,7 +238,7 @@ function answered(turn: KubeletTurn, call: CriCall, result: CriResult): void {
       if (result.kind === "done") networkUpdated(turn, call.about);
       return;
     case "probe":
-      probeAnswered(turn, call, call.id, result.kind === "probed" && result.success);
+      probeAnswered(turn, call, result.kind === "probed" && result.success);
       return;
   }
   const worker = turn.worker(call.podUid);

@@ -1,5 +1,5 @@
 import type { Micros } from "../kernel/index.ts";
-import type { Container, LifecycleHandler } from "../machinery/kinds/index.ts";
+import type { LifecycleHandler } from "../machinery/kinds/index.ts";
 import { allContainers } from "../machinery/restarts.ts";
 import type { RuntimeContainer } from "../runtime/types.ts";
 import { note } from "./notes.ts";
@@ -18,12 +18,8 @@ type Hook = "postStart" | "preStop";
 /**
  * Returns the hook of a running container, or undefined. The kubelet knows no hooks for a pod that is not in the API.
  */
-function hookOf({ pod }: PodWorker, running: RuntimeContainer, hook: Hook): LifecycleHandler | undefined {
-  return containerOf(pod.spec, running)?.lifecycle?.[hook];
-}
-
-function containerOf(spec: PodWorker["pod"]["spec"], { container }: RuntimeContainer): Container | undefined {
-  return allContainers(spec).find(({ name }) => name === container);
+function hookOf({ pod }: PodWorker, { container }: RuntimeContainer, hook: Hook): LifecycleHandler | undefined {
+  return allContainers(pod.spec).find(({ name }) => name === container)?.lifecycle?.[hook];
 }
 
 /**

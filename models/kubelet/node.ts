@@ -1,5 +1,5 @@
-import { copyWith, type Micros, mapEach } from "../kernel/index.ts";
-import type { ApiResponse } from "../machinery/api.ts";
+import { copyWith, type Micros } from "../kernel/index.ts";
+import type { ApiRequest, ApiResponse } from "../machinery/api.ts";
 import { createRequest, patchRequest } from "../machinery/client/requests.ts";
 import { findCondition } from "../machinery/conditions.ts";
 import { deepEqual } from "../machinery/equality.ts";
@@ -60,11 +60,7 @@ export function watchRuntime(turn: KubeletTurn): void {
 export function updatePodCIDR(turn: KubeletTurn): void {
   const podCIDR = turn.ownNode?.spec?.podCIDR ?? "";
   if (podCIDR === "" || podCIDR === turn.state.runtime.podCIDR || !turn.state.runtime.isSynced) return;
-  let isUnderWay = false;
-  mapEach(turn.state.calls, "", null, ({ what }) => {
-    if (what === "updateRuntimeConfig") isUnderWay = true;
-  });
-  if (isUnderWay) return;
+  if (turn.isCalling("updateRuntimeConfig")) return;
   turn.note(note.networkTold);
   turn.ask("", podCIDR, { kind: "updateRuntimeConfig", podCIDR });
 }
@@ -92,9 +88,12 @@ function register(turn: KubeletTurn): void {
     },
     status: nodeStatus(turn),
   };
+  ask(turn, "create", createRequest(object));
+}
+
+function ask(turn: KubeletTurn, verb: NodeTag["verb"], request: ApiRequest): void {
   turn.state.node = copyWith(turn.state.node, { isBusy: true });
-  const tag: NodeTag = { what: "node", verb: "create" };
-  turn.api.call(createRequest(object), tag);
+  turn.api.call(request, { what: "node", verb } satisfies NodeTag);
 }
 
 function nodeLabels(turn: KubeletTurn): Readonly<Record<string, string>> {
@@ -111,12 +110,8 @@ function reportStatus(turn: KubeletTurn): void {
     turn.note(note.nodeUnchanged);
     return;
   }
-  turn.state.node = copyWith(turn.state.node, { isBusy: true });
-  const tag: NodeTag = { what: "node", verb: "status" };
-  turn.api.call(
-    patchRequest("nodes", "", name, { status } as unknown as Json, { type: "strategic", subresource: "status" }),
-    tag,
-  );
+  const patch = { status } as unknown as Json;
+  ask(turn, "status", patchRequest("nodes", "", name, patch, { type: "strategic", subresource: "status" }));
 }
 
 /**
@@ -202,8 +197,7 @@ export function nodeAnswered(turn: KubeletTurn, { verb }: NodeTag, response: Api
 function registered(turn: KubeletTurn, response: ApiResponse | null): void {
   if (isSuccess(response)) {
     turn.note(note.nodeRegistered);
-    turn.state.node = copyWith(turn.state.node, { isRegistered: true, failures: 0 });
-    reportStatus(turn);
+    endRegistration(turn);
   } else if (isAlreadyExists(response)) {
     turn.note(note.nodeFound);
     reconcileLabels(turn);
@@ -216,21 +210,16 @@ function registered(turn: KubeletTurn, response: ApiResponse | null): void {
 function reconcileLabels(turn: KubeletTurn): void {
   const labels = nodeLabels(turn);
   const known = turn.ownNode?.metadata.labels;
-  if (known !== undefined && mergePatchBetween(known, { ...known, ...labels }) === null) {
-    turn.state.node = copyWith(turn.state.node, { isRegistered: true, failures: 0 });
-    reportStatus(turn);
-    return;
-  }
-  turn.state.node = copyWith(turn.state.node, { isBusy: true });
-  const tag: NodeTag = { what: "node", verb: "labels" };
-  turn.api.call(patchRequest("nodes", "", turn.config.node, { metadata: { labels } }, { type: "merge" }), tag);
+  if (known !== undefined && mergePatchBetween(known, { ...known, ...labels }) === null) endRegistration(turn);
+  else ask(turn, "labels", patchRequest("nodes", "", turn.config.node, { metadata: { labels } }, { type: "merge" }));
 }
 
 function labelled(turn: KubeletTurn, response: ApiResponse | null): void {
-  if (!isSuccess(response)) {
-    retry(turn);
-    return;
-  }
+  if (isSuccess(response)) endRegistration(turn);
+  else retry(turn);
+}
+
+function endRegistration(turn: KubeletTurn): void {
   turn.state.node = copyWith(turn.state.node, { isRegistered: true, failures: 0 });
   reportStatus(turn);
 }

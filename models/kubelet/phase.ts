@@ -27,10 +27,8 @@ export function phaseOf(
   if (init.pending > 0 || (init.pendingSidecars > 0 && !hasInitialized) || main.waiting > 0) return "Pending";
   if (main.running > 0 && main.unknown === 0) return "Running";
   if (main.running === 0 && main.stopped > 0 && main.unknown === 0) {
-    const hasSucceeded = main.stopped === main.succeeded;
-    if (isTerminal) return hasSucceeded ? "Succeeded" : "Failed";
-    if (main.restarting > 0) return "Running";
-    return hasSucceeded ? "Succeeded" : "Failed";
+    if (!isTerminal && main.restarting > 0) return "Running";
+    return main.stopped === main.succeeded ? "Succeeded" : "Failed";
   }
   return "Pending";
 }
@@ -39,17 +37,8 @@ function startsAgain({ spec }: Pod, container: Container, { exitCode, reason }: 
   return reason === RESTARTING_ALL || restartsAfter(spec, container, exitCode);
 }
 
-interface InitCounts {
-  readonly pending: number;
-  /** The number of init containers that have failed and will not be restarted. */
-  readonly failed: number;
-  readonly pendingSidecars: number;
-  readonly running: number;
-  readonly waiting: number;
-  readonly unknown: number;
-}
-
-function countInit(pod: Pod, info: readonly ContainerStatus[]): InitCounts {
+/** Counts init containers and sidecars by state. `failed` counts only those that will not be restarted. */
+function countInit(pod: Pod, info: readonly ContainerStatus[]) {
   const counts = { pending: 0, failed: 0, pendingSidecars: 0, running: 0, waiting: 0, unknown: 0 };
   for (const container of pod.spec.initContainers ?? []) {
     const status = info.find(({ name }) => name === container.name);
@@ -70,25 +59,13 @@ function countInit(pod: Pod, info: readonly ContainerStatus[]): InitCounts {
   return counts;
 }
 
-interface MainCounts {
-  readonly running: number;
-  readonly waiting: number;
-  readonly stopped: number;
-  /** The number of containers that have stopped and are about to be restarted. */
-  readonly restarting: number;
-  readonly succeeded: number;
-  readonly unknown: number;
-}
-
-function countMain(pod: Pod, info: readonly ContainerStatus[], init: InitCounts): MainCounts {
-  const counts = {
-    running: init.running,
-    waiting: init.waiting,
-    stopped: 0,
-    restarting: 0,
-    succeeded: 0,
-    unknown: init.unknown,
-  };
+/**
+ * Counts main containers by state, and adds the counts of the sidecars. `restarting` counts those that have stopped and
+ * are about to be restarted.
+ */
+function countMain(pod: Pod, info: readonly ContainerStatus[], init: ReturnType<typeof countInit>) {
+  const { running, waiting, unknown } = init;
+  const counts = { running, waiting, unknown, stopped: 0, restarting: 0, succeeded: 0 };
   for (const container of pod.spec.containers) {
     const status = info.find(({ name }) => name === container.name);
     const { state, lastState } = status ?? {};

@@ -4,8 +4,8 @@
  */
 import { mapEach } from "../kernel/index.ts";
 import type { Pod } from "../machinery/kinds/index.ts";
-import { type PodRequests, qosClass, requestOf } from "../machinery/pods.ts";
-import { type Shortage, shortagesOf } from "./admission.ts";
+import { type PodRequests, qosClass } from "../machinery/pods.ts";
+import { amountOf, type Shortage, shortagesOf } from "./admission.ts";
 import { CRITICAL_PRIORITY } from "./priority.ts";
 import type { KubeletTurn } from "./turn.ts";
 import type { PodWorker } from "./types.ts";
@@ -46,10 +46,6 @@ function without(needs: readonly Need[], workers: readonly PodWorker[]): readonl
     const left = workers.reduce((sum, { requests }) => sum - amountOf(requests, resource), missing);
     return left > 0 ? [{ resource, missing: left }] : [];
   });
-}
-
-function amountOf(requests: PodRequests, resource: string): number {
-  return resource === "pods" ? 1 : requestOf(requests, resource);
 }
 
 /**

@@ -1,4 +1,4 @@
-import { copyWith, type Draft, type Micros, mapGet, type RequestId } from "../kernel/index.ts";
+import { copyWith, type Draft, type Micros, mapGet } from "../kernel/index.ts";
 import { fnv32a } from "../machinery/hash.ts";
 import type { Container, Pod, Probe } from "../machinery/kinds/index.ts";
 import { isPodReady, isSidecar } from "../machinery/pods.ts";
@@ -257,8 +257,8 @@ export function probeErred(turn: KubeletTurn, { podUid, id }: CriCall): void {
  * Handles the outcome of one run of a probe. The probe's result changes when the number of equal outcomes in a row
  * reaches the threshold (prober/worker.go, doProbe).
  */
-export function probeAnswered(turn: KubeletTurn, call: CriCall, id: RequestId, success: boolean): void {
-  const worker = mapGet(turn.state.workers, call.podUid);
+export function probeAnswered(turn: KubeletTurn, { podUid, id }: CriCall, success: boolean): void {
+  const worker = mapGet(turn.state.workers, podUid);
   const one = worker?.probes.find((probing) => probing.call === id);
   if (worker === undefined || one === undefined) return;
   const { failureThreshold = 3, successThreshold = 1 } = specOf(worker, one) ?? {};

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import type { Container, ContainerStatus, Pod } from "../machinery/kinds/index.ts";
 import { fitsNode } from "../machinery/node-affinity.ts";
-import { dueOf, EMPTY_AGENDA, firstDue, withDue } from "./agenda.ts";
+import { dueOf, EMPTY_AGENDA, withDue } from "./agenda.ts";
 import { backoffLeft, lengthened } from "./backoff.ts";
 import { ranked, type Usage } from "./eviction.ts";
 import { phaseOf } from "./phase.ts";
@@ -160,8 +160,8 @@ test("the agenda is sorted by time and has each item once", () => {
   let agenda = withDue(EMPTY_AGENDA, "a", 20);
   agenda = withDue(agenda, "b", 10);
   agenda = withDue(agenda, "a", 5);
-  expect(firstDue(agenda)).toEqual({ name: "a", at: 5 });
+  expect(agenda[0]).toEqual({ name: "a", at: 5 });
   agenda = withDue(agenda, "a", 0);
-  expect(firstDue(agenda)).toEqual({ name: "b", at: 10 });
+  expect(agenda[0]).toEqual({ name: "b", at: 10 });
   expect([dueOf(agenda, "a"), dueOf(agenda, "b"), agenda.length]).toEqual([0, 10, 1]);
 });

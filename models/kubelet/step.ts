@@ -1,7 +1,6 @@
 import { type Input, ModelBug } from "../kernel/index.ts";
 import type { Answer } from "../machinery/client/types.ts";
 import type { CriServerMessage } from "../runtime/types.ts";
-import { firstDue } from "./agenda.ts";
 import { callsDue, callTimedOut, criReceived, HOUSEKEEPING_DUE, RELIST_DUE, relist } from "./cri.ts";
 import { EVICTION_DUE, relievePressure } from "./eviction.ts";
 import { cleanUpPods } from "./housekeeping.ts";
@@ -85,11 +84,7 @@ function syncDirty(turn: KubeletTurn): void {
 
 /** Runs all scheduled tasks of the kubelet that are due, in order of time. */
 function runDue(turn: KubeletTurn): void {
-  for (
-    let next = firstDue(turn.state.agenda);
-    next !== null && next.at <= turn.now;
-    next = firstDue(turn.state.agenda)
-  ) {
+  for (let next = turn.state.agenda[0]; next !== undefined && next.at <= turn.now; next = turn.state.agenda[0]) {
     turn.due(next.name, 0);
     due(turn, next.name);
   }

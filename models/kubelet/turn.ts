@@ -3,6 +3,7 @@ import {
   type Draft,
   type Micros,
   mapDelete,
+  mapEach,
   mapGet,
   mapSet,
   type RequestId,
@@ -11,7 +12,7 @@ import {
 import { ApiClientTurn } from "../machinery/client/turn.ts";
 import type { Node, PodStatus, Uid } from "../machinery/kinds/index.ts";
 import type { CriRequest, PodSnapshot } from "../runtime/types.ts";
-import { dueOf, firstDue, withDue } from "./agenda.ts";
+import { dueOf, withDue } from "./agenda.ts";
 import type { CriCall, KubeletConfig, KubeletState, KubeletTypes, PodWorker, RuntimeView } from "./types.ts";
 import { workerWith } from "./worker-with.ts";
 
@@ -139,6 +140,15 @@ export class KubeletTurn extends ApiClientTurn<KubeletTypes> {
     return workerWith(worker, { calls: [...worker.calls, this.#expect(worker.uid, hook, about, us, true)] });
   }
 
+  /** Whether a call of this kind to the runtime is in progress. */
+  isCalling(what: CriCall["what"]): boolean {
+    let isFound = false;
+    mapEach(this.state.calls, "", null, (call) => {
+      if (call.what === what) isFound = true;
+    });
+    return isFound;
+  }
+
   /** Whether the kubelet has a runtime call or a lifecycle hook in progress for this container of the pod. */
   isBusyWith(worker: PodWorker, containerId: string): boolean {
     return worker.calls.some((id) => mapGet(this.state.calls, id)?.about === containerId);
@@ -159,7 +169,7 @@ export class KubeletTurn extends ApiClientTurn<KubeletTypes> {
   /** Sets the timer for the earliest scheduled task, and finishes the step. */
   override end(): Step<KubeletTypes> {
     const { state } = this;
-    const next = firstDue(state.agenda)?.at ?? 0;
+    const next = state.agenda[0]?.at ?? 0;
     if (next !== state.timerNow) {
       if (next === 0) this.cancelTimer(KUBELET_TIMER);
       else this.setTimer(KUBELET_TIMER, Math.max(0, next - this.now));

@@ -8,7 +8,7 @@ import type { ApiMessage } from "../machinery/api.ts";
 import type { ApiConfig, ApiState } from "../machinery/client/types.ts";
 import type { Lease, Pod, PodStatus, ResourceList, StringMap, Taint, Time, Uid } from "../machinery/kinds/index.ts";
 import type { PodRequests } from "../machinery/pods.ts";
-import type { ContainerId, CriMessage, ImageName, PodSnapshot, RuntimeName } from "../runtime/types.ts";
+import type { ContainerId, CriMessage, CriRequest, ImageName, PodSnapshot, RuntimeName } from "../runtime/types.ts";
 
 /**
  * The configuration of a kubelet. Durations are in microseconds. Values in brackets are the defaults of the real
@@ -128,21 +128,7 @@ export interface CriCall {
   readonly id: RequestId;
   /** The UID of the pod that the call is for. Empty for calls about the node. */
   readonly podUid: Uid;
-  readonly what:
-    | "status"
-    | "list"
-    | "updateRuntimeConfig"
-    | "pullImage"
-    | "runPodSandbox"
-    | "stopPodSandbox"
-    | "removePodSandbox"
-    | "createContainer"
-    | "startContainer"
-    | "stopContainer"
-    | "removeContainer"
-    | "probe"
-    | "postStart"
-    | "preStop";
+  readonly what: CriRequest["kind"];
   /**
    * The subject of the call, depending on `what`: a container's name, hash or ID, a sandbox's ID, or a pod CIDR. Empty
    * if there is none.

@@ -77,12 +77,9 @@ function addPod(turn: KubeletTurn, uid: Uid, pod: Pod): void {
     turn.note(note.podTerminalAtStart);
     beginTermination(turn, worker, "terminal", null);
   } else if (isDeleting) beginTermination(turn, worker, "deleted", null);
-  else if (rejection !== null) {
+  else if (rejection !== null || victims === null) {
     turn.note(note.podRejected);
-    reject(turn, worker, rejection);
-  } else if (victims === null) {
-    turn.note(note.podRejected);
-    reject(turn, worker, NO_VICTIMS);
+    reject(turn, worker, rejection ?? NO_VICTIMS);
   } else if (victims.length > 0) makeRoom(turn, worker, victims);
   else turn.note(turn.snapshot(uid).sandboxes.length === 0 ? note.podStarted : note.podAdopted);
 }

@@ -6,5 +6,5 @@ violates: [node/admitted-pods-fit]
 faults: none
 edits:
   - file: models/kubelet/admission.ts
-    find: 'wanted.others[name]!, others[name] ?? 0]'
-    replace: 'wanted.others[name]!, 0]'
+    find: 'const used = active.reduce('
+    replace: 'const used = known.includes(resource) ? 0 : active.reduce('
