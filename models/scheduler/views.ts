@@ -3,19 +3,16 @@
  * them.
  */
 import type { Api } from "../machinery/client/api.ts";
+import { informer } from "../machinery/client/informer-spec.ts";
 import type { InformerSpec } from "../machinery/client/types.ts";
 import type { KubeObject } from "../machinery/kinds/index.ts";
 import { type Listers, listerOf } from "./framework/listers.ts";
 import { overlaid } from "./storage.ts";
 import type { AssumedStorage, EventResource, SchedulerTypes } from "./types.ts";
 
-function informer(resource: string, fieldSelector = ""): InformerSpec {
-  return { resource, labelSelector: "", fieldSelector, indexes: [], resyncUs: 0 };
-}
-
 /** The scheduler's informers. Pods that have succeeded or failed use no capacity, and are filtered out. */
 export const INFORMERS: readonly InformerSpec[] = [
-  informer("pods", "status.phase!=Succeeded,status.phase!=Failed"),
+  { ...informer("pods"), fieldSelector: "status.phase!=Succeeded,status.phase!=Failed" },
   informer("nodes"),
   informer("persistentvolumeclaims"),
   informer("persistentvolumes"),

@@ -21,6 +21,8 @@ export interface AffinityTerms {
   readonly preferredAntiAffinity: readonly AffinityTerm[];
 }
 
+type WeightedTerm = { readonly podAffinityTerm: PodAffinityTerm; readonly weight: number };
+
 const NONE: readonly AffinityTerm[] = Object.freeze([]);
 
 export const NO_TERMS: AffinityTerms = Object.freeze({
@@ -40,39 +42,24 @@ export function affinityTermsOf(pod: Pod): { readonly terms: AffinityTerms; read
   const podAntiAffinity = affinity?.podAntiAffinity;
   if (podAffinity === undefined && podAntiAffinity === undefined) return { terms: NO_TERMS, flaw: null };
   const errors: string[] = [];
-  const read = (name: string, terms: readonly (readonly [PodAffinityTerm, number])[]): readonly AffinityTerm[] => {
+  const read = (name: string, terms: readonly WeightedTerm[] = []): readonly AffinityTerm[] => {
     if (terms.length === 0) return NONE;
-    for (const [term] of terms) {
+    for (const { podAffinityTerm: term } of terms) {
       const error = selectorError(term.labelSelector) ?? selectorError(term.namespaceSelector);
       if (error === null) continue;
       errors.push(`${name}: ${error}`);
       return NONE;
     }
-    return terms.map(([term, weight]) => affinityTermOf(pod, term, weight));
+    return terms.map(({ podAffinityTerm, weight }) => affinityTermOf(pod, podAffinityTerm, weight));
   };
-  const required = (name: string, list: readonly PodAffinityTerm[] | undefined) =>
-    read(
-      name,
-      (list ?? []).map((term) => [term, 0] as const),
-    );
+  const required = (rules: typeof podAffinity) =>
+    rules?.requiredDuringSchedulingIgnoredDuringExecution?.map((podAffinityTerm) => ({ podAffinityTerm, weight: 0 }));
+  const preferred = (rules: typeof podAffinity) => rules?.preferredDuringSchedulingIgnoredDuringExecution ?? [];
   const terms: AffinityTerms = {
-    requiredAffinity: required("requiredAffinityTerms", podAffinity?.requiredDuringSchedulingIgnoredDuringExecution),
-    requiredAntiAffinity: required(
-      "requiredAntiAffinityTerms",
-      podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution,
-    ),
-    preferredAffinity: read(
-      "preferredAffinityTerms",
-      (podAffinity?.preferredDuringSchedulingIgnoredDuringExecution ?? []).map(
-        ({ podAffinityTerm, weight }) => [podAffinityTerm, weight] as const,
-      ),
-    ),
-    preferredAntiAffinity: read(
-      "preferredAntiAffinityTerms",
-      (podAntiAffinity?.preferredDuringSchedulingIgnoredDuringExecution ?? []).map(
-        ({ podAffinityTerm, weight }) => [podAffinityTerm, weight] as const,
-      ),
-    ),
+    requiredAffinity: read("requiredAffinityTerms", required(podAffinity)),
+    requiredAntiAffinity: read("requiredAntiAffinityTerms", required(podAntiAffinity)),
+    preferredAffinity: read("preferredAffinityTerms", preferred(podAffinity)),
+    preferredAntiAffinity: read("preferredAntiAffinityTerms", preferred(podAntiAffinity)),
   };
   if (errors.length === 0) return { terms, flaw: null };
   return { terms, flaw: errors.length === 1 ? errors[0]! : `[${errors.join(", ")}]` };

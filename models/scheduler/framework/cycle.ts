@@ -15,7 +15,7 @@ import type { Listers } from "./listers.ts";
 import type { NodeInfo } from "./node-info.ts";
 import type { Cycle } from "./plugin.ts";
 import type { PodInfo } from "./pod-info.ts";
-import { type Candidate, preempt } from "./preemption.ts";
+import { type Candidate, type Failure, preempt } from "./preemption.ts";
 import type { Profile } from "./profile.ts";
 import { bestOf, type Scored, scored } from "./scoring.ts";
 import { indexed, nodeNamed, type Snapshot } from "./snapshot.ts";
@@ -158,7 +158,7 @@ function withPreemption(
   cycle: Cycle,
   { nominations, tieBreak }: CycleOptions,
   failure: CycleResult,
-  { filters, rejections, absent }: Parameters<typeof preempt>[2],
+  { filters, rejections, absent }: Failure,
 ): CycleResult {
   const { preFiltered: prepared, snapshot } = failure;
   const diagnosis: Diagnosis = {

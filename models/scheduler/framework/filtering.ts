@@ -5,7 +5,7 @@ import type { Cycle, Plugin } from "./plugin.ts";
 import type { PodInfo } from "./pod-info.ts";
 import type { Profile } from "./profile.ts";
 import { nodesOf } from "./snapshot.ts";
-import { codeOf, isRejected, type Status, unresolvable } from "./status.ts";
+import { type Status, unresolvable } from "./status.ts";
 
 /** A filter that takes part in this cycle, with the state from its preFilter. */
 export interface ActiveFilter {
@@ -84,14 +84,10 @@ export function preFiltered(profile: Profile, cycle: Cycle): PreFiltered {
     states.set(plugin.name, answer.state);
     if (answer.nodeNames === null) continue;
     narrowedBy.push(plugin.name);
-    nodeNames = both(nodeNames, answer.nodeNames);
+    nodeNames = nodeNames === null ? answer.nodeNames : answer.nodeNames.intersection(nodeNames);
     if (nodeNames.size === 0) return result(unresolvable(noneLeft(narrowedBy)), plugin.name);
   }
   return result(rejected?.status ?? null, rejected?.plugin ?? null);
-}
-
-function both(one: ReadonlySet<string> | null, two: ReadonlySet<string>): ReadonlySet<string> {
-  return one === null ? two : new Set([...one].filter((name) => two.has(name)));
 }
 
 function noneLeft(plugins: readonly string[]): string {
@@ -219,8 +215,7 @@ export function ownAnswers(profile: Profile, cycle: Cycle): readonly OwnAnswer[]
     const answer = prepared.get(plugin.name);
     const status = answer?.status ?? null;
     const ask = (info: NodeInfo): Status | null => {
-      if (codeOf(status) === "Skip") return null;
-      if (status !== null && (isRejected(status) || status.code === "Error")) return status;
+      if (status !== null) return status.code === "Skip" ? null : status;
       return plugin.filter!(answer?.state ?? null, cycle, info);
     };
     const nodeNames = answer?.nodeNames == null ? null : [...answer.nodeNames].sort();

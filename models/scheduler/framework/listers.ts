@@ -83,55 +83,30 @@ export function listerOf<O extends KubeObject>(objects: readonly O[]): Lister<O>
   const byKey = new Map<string, O>();
   for (const object of objects) byKey.set(`${object.metadata.namespace ?? ""}/${object.metadata.name}`, object);
   const sorted = [...byKey.keys()].sort().map((key) => byKey.get(key)!);
-  const byNamespace = new Map<string, O[]>([["", sorted]]);
-  for (const object of sorted) {
-    const { namespace = "" } = object.metadata;
-    if (namespace === "") continue;
-    const others = byNamespace.get(namespace);
-    if (others === undefined) byNamespace.set(namespace, [object]);
-    else others.push(object);
-  }
+  const byNamespace = Map.groupBy(sorted, ({ metadata }) => metadata.namespace ?? "").set("", sorted);
   return {
     get: (namespace, name) => byKey.get(`${namespace}/${name}`) ?? null,
     list: (namespace = "") => byNamespace.get(namespace) ?? [],
   };
 }
 
-const KINDS: Readonly<Record<string, keyof Listers>> = {
-  Namespace: "namespaces",
-  Service: "services",
-  ReplicaSet: "replicaSets",
-  StatefulSet: "statefulSets",
-  ReplicationController: "replicationControllers",
-  PersistentVolumeClaim: "claims",
-  PersistentVolume: "volumes",
-  StorageClass: "classes",
-  CSINode: "csiNodes",
-  CSIDriver: "csiDrivers",
-  CSIStorageCapacity: "capacities",
-  VolumeAttachment: "attachments",
-  PodDisruptionBudget: "budgets",
-  PriorityClass: "priorityClasses",
-};
-
 /** Sorts objects of mixed kinds into listers. Kinds that do not matter to the scheduler are ignored. */
 export function listersOf(objects: readonly KubeObject[]): Listers {
-  const of = (name: keyof Listers): Lister<never> =>
-    listerOf(objects.filter(({ kind }) => KINDS[kind] === name) as never[]);
+  const of = (kind: string): Lister<never> => listerOf(objects.filter((object) => object.kind === kind) as never[]);
   return {
-    namespaces: of("namespaces"),
-    services: of("services"),
-    replicaSets: of("replicaSets"),
-    statefulSets: of("statefulSets"),
-    replicationControllers: of("replicationControllers"),
-    claims: of("claims"),
-    volumes: of("volumes"),
-    classes: of("classes"),
-    csiNodes: of("csiNodes"),
-    csiDrivers: of("csiDrivers"),
-    capacities: of("capacities"),
-    attachments: of("attachments"),
-    budgets: of("budgets"),
-    priorityClasses: of("priorityClasses"),
+    namespaces: of("Namespace"),
+    services: of("Service"),
+    replicaSets: of("ReplicaSet"),
+    statefulSets: of("StatefulSet"),
+    replicationControllers: of("ReplicationController"),
+    claims: of("PersistentVolumeClaim"),
+    volumes: of("PersistentVolume"),
+    classes: of("StorageClass"),
+    csiNodes: of("CSINode"),
+    csiDrivers: of("CSIDriver"),
+    capacities: of("CSIStorageCapacity"),
+    attachments: of("VolumeAttachment"),
+    budgets: of("PodDisruptionBudget"),
+    priorityClasses: of("PriorityClass"),
   };
 }

@@ -76,18 +76,11 @@ export function matchesNodeTerms(terms: NodeTerms, node: Node): boolean {
 
 export function requiredNodeAffinityOf({ spec }: Pod): RequiredNodeAffinity {
   const required = spec.affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution;
-  const { nodeSelector } = spec;
-  const entries = nodeSelector === undefined ? [] : pairsOf(nodeSelector);
+  const entries = spec.nodeSelector === undefined ? [] : Object.entries(spec.nodeSelector);
   return {
     selector: entries.length === 0 ? null : entries,
     terms: required === undefined ? null : nodeTermsOf(required),
   };
-}
-
-function pairsOf(map: StringMap): readonly (readonly [string, string])[] {
-  return Object.keys(map)
-    .sort()
-    .map((key) => [key, map[key]!] as const);
 }
 
 export function matchesRequiredNodeAffinity({ selector, terms }: RequiredNodeAffinity, node: Node): boolean {

@@ -4,7 +4,7 @@
  */
 import type { PodDisruptionBudget } from "../../machinery/kinds/index.ts";
 import { matchesLabels, selectorOf } from "../../machinery/selectors.ts";
-import { type ActiveFilter, type Nominations, type Rejection, rejectionOf, withPodCounted } from "./filtering.ts";
+import { type ActiveFilter, type Filtered, type Nominations, rejectionOf, withPodCounted } from "./filtering.ts";
 import { fitError } from "./fit-error.ts";
 import { type NodeInfo, withPodAdded, withPodRemoved } from "./node-info.ts";
 import type { Cycle } from "./plugin.ts";
@@ -32,14 +32,8 @@ export type Preemption =
   | { readonly kind: "none"; readonly message: string; readonly isEligible: boolean };
 
 /** The filtering results of a cycle that found no feasible node. */
-export interface Failure {
+export interface Failure extends Pick<Filtered, "rejections" | "absent"> {
   readonly filters: readonly ActiveFilter[];
-  readonly rejections: readonly Rejection[];
-  /**
-   * The rejection that applies to the nodes on which no filter ran, because a PreFilter plugin had already ruled them
-   * out. Null if there are no such nodes.
-   */
-  readonly absent: Status | null;
 }
 
 const NO_VICTIMS = unresolvable("No preemption victims found for incoming pod");

@@ -70,11 +70,8 @@ export function snapshotOf(nodes: readonly Node[], pods: readonly Pod[]): Snapsh
     infos.set(node.name, withPodAdded(node, info));
     claims = withClaims(claims, info, 1);
   }
-  return listed(
-    { ...EMPTY_SNAPSHOT, claims },
-    nodes.map(({ metadata }) => metadata.name),
-    infos,
-  );
+  const order = nodes.map(({ metadata }) => metadata.name);
+  return listed(claims, order, infos);
 }
 
 export function nodeNamed({ nodes, slots }: Snapshot, name: string): NodeInfo | null {
@@ -134,7 +131,7 @@ function relisted(snapshot: Snapshot, changed: readonly Placed[], gone: readonly
     if (before === undefined) order.push(name);
     infos.set(name, before === undefined ? nodeInfoOf(node, 0) : withNodeOf(before, node, before.slot));
   }
-  return listed({ ...snapshot, claims }, order, infos);
+  return listed(claims, order, infos);
 }
 
 /** Replaces the pods of a node. */
@@ -161,12 +158,9 @@ function withPodsOn(snapshot: Snapshot, name: string, pods: readonly PodInfo[]):
  * changed.
  */
 function isAlike(one: PodInfo, two: PodInfo): boolean {
-  return (
-    one === two ||
-    (one.group === two.group && one.requests === two.requests && one.terms === two.terms && one.ports === two.ports) ||
-    (one.group === two.group &&
-      deepEqual([one.requests, one.terms, one.ports, one.claims], [two.requests, two.terms, two.ports, two.claims]))
-  );
+  if (one.group !== two.group) return false;
+  if (one.requests === two.requests && one.terms === two.terms && one.ports === two.ports) return true;
+  return deepEqual([one.requests, one.terms, one.ports, one.claims], [two.requests, two.terms, two.ports, two.claims]);
 }
 
 function withPodInstead(snapshot: Snapshot, pod: PodInfo, name: string): Snapshot {
@@ -241,7 +235,7 @@ function withClaims(claims: OrderedMap<number>, pod: PodInfo, change: 1 | -1): O
 }
 
 /** Rebuilds the snapshot's node list, round-robin across zones, and drops the indexes that depend on its order. */
-function listed(snapshot: Snapshot, order: readonly string[], infos: ReadonlyMap<string, NodeInfo>): Snapshot {
+function listed(claims: OrderedMap<number>, order: readonly string[], infos: ReadonlyMap<string, NodeInfo>): Snapshot {
   const list = inTurnByZone(order.map((name) => infos.get(name)!.node));
   const slots: Record<string, number> = {};
   const images: Record<string, number> = {};
@@ -258,7 +252,7 @@ function listed(snapshot: Snapshot, order: readonly string[], infos: ReadonlyMap
     slots,
     order,
     images,
-    claims: snapshot.claims,
+    claims,
     isTainted: list.some(({ spec }) => (spec?.taints ?? []).length > 0),
     isCordoned: list.some(({ spec }) => spec?.unschedulable === true),
   };

@@ -28,8 +28,3 @@ export function failed(...reasons: readonly string[]): Status {
 export function codeOf(status: Status | null): Code {
   return status === null ? "Success" : status.code;
 }
-
-/** Whether the code is Unschedulable or UnschedulableAndUnresolvable (Status.IsRejected). */
-export function isRejected(status: Status | null): boolean {
-  return status !== null && (status.code === "Unschedulable" || status.code === "UnschedulableAndUnresolvable");
-}

@@ -37,10 +37,10 @@ export interface TallyRequest {
   readonly population: Population | null;
 }
 
-export interface Tally {
-  readonly namespaces: readonly string[] | null;
-  readonly selectors: readonly Selector[];
-  readonly livingOnly: boolean;
+/** The criteria that a pod must meet to be counted, whichever node it is on. */
+export type PodCriteria = Pick<TallyRequest, "namespaces" | "selectors" | "livingOnly">;
+
+export interface Tally extends PodCriteria {
   readonly topology: Topology;
   /**
    * For each node, by its index in the snapshot, whether its pods are included in these counts by topology domain; null
@@ -186,10 +186,7 @@ function histogramOf(counts: readonly number[], exists: readonly boolean[]): rea
  * Whether a pod meets the criteria of a tally (pod counts by topology domain) for namespace, labels and deletion. The
  * pod's node is not considered.
  */
-export function isCounted(
-  { namespaces, selectors, livingOnly }: Pick<Tally, "namespaces" | "selectors" | "livingOnly">,
-  pod: PodInfo,
-): boolean {
+export function isCounted({ namespaces, selectors, livingOnly }: PodCriteria, pod: PodInfo): boolean {
   if (namespaces !== null && !namespaces.includes(pod.namespace)) return false;
   if (livingOnly && isTerminating(pod.pod)) return false;
   return matchesEach(selectors, pod.pod.metadata.labels);

@@ -28,9 +28,7 @@ export interface Interest {
 }
 
 /** The plugins' event registrations, by `resource/action`. */
-const BY_EVENT: Readonly<Record<string, readonly Interest[]>> = byEvent(
-  withTaintUpdates([...NODE_HINTS, ...POD_HINTS, ...STORAGE_HINTS]),
-);
+const BY_EVENT = byEvent(withTaintUpdates([...NODE_HINTS, ...POD_HINTS, ...STORAGE_HINTS]));
 
 const NONE: readonly Interest[] = Object.freeze([]);
 
@@ -48,22 +46,21 @@ function withTaintUpdates(interests: readonly Interest[]): readonly Interest[] {
   return [...interests, ...added];
 }
 
-function byEvent(interests: readonly Interest[]): Readonly<Record<string, readonly Interest[]>> {
-  const index: Record<string, Interest[]> = {};
+function byEvent(interests: readonly Interest[]): ReadonlyMap<string, readonly Interest[]> {
+  const index = new Map<string, readonly Interest[]>();
   for (const interest of interests)
     for (const action of interest.actions) {
       const key = `${interest.resource}/${action}`;
-      index[key] = [...(index[key] ?? []), interest];
+      index.set(key, [...(index.get(key) ?? []), interest]);
     }
   return index;
 }
 
 /** Whether any plugin has registered for the event (scheduling_queue.go, isEventOfInterest). */
 export function isOfInterest({ resource, action }: ClusterEvent): boolean {
-  return resource === "wildcard" || Object.hasOwn(BY_EVENT, `${resource}/${action}`);
+  return resource === "wildcard" || BY_EVENT.has(`${resource}/${action}`);
 }
 
 export function interestsIn({ resource, action }: ClusterEvent): readonly Interest[] {
-  const key = `${resource}/${action}`;
-  return Object.hasOwn(BY_EVENT, key) ? BY_EVENT[key]! : NONE;
+  return BY_EVENT.get(`${resource}/${action}`) ?? NONE;
 }

@@ -1,14 +1,12 @@
 /** Hints of the plugins that look at nodes (kubernetes pkg/scheduler/framework/plugins, EventsToRegister). */
 import { deepEqual } from "../../machinery/equality.ts";
-import type { KubeObject, Node, Pod, Taint } from "../../machinery/kinds/index.ts";
+import type { KubeObject, Node, Pod } from "../../machinery/kinds/index.ts";
 import { type PodRequests, podRequests, requestOf, requestsOfList } from "../../machinery/pods.ts";
-import { UNSCHEDULABLE_TAINT } from "../../machinery/well-known.ts";
 import { labelIn, matchesRequiredNodeAffinity, requiredNodeAffinityOf } from "../framework/node-affinity.ts";
 import { hasUntoleratedTaint, isTolerated } from "../framework/taints.ts";
+import { CORDONED } from "../plugins/node-unschedulable.ts";
 import { hardConstraints } from "./constraints.ts";
 import type { Hint, Interest } from "./index.ts";
-
-const CORDONED: Taint = Object.freeze({ key: UNSCHEDULABLE_TAINT, effect: "NoSchedule" });
 
 /**
  * Requeues the pod if the node is schedulable, and is either new or was cordoned before (node_unschedulable.go,

@@ -2,7 +2,7 @@
  * Reads and checks the arguments of plugins in a configuration (kubernetes
  * pkg/scheduler/apis/config/validation/validation_pluginargs.go).
  */
-import type { NodeSelectorTerm } from "../../machinery/kinds/index.ts";
+import type { NodeSelectorRequirement } from "../../machinery/kinds/index.ts";
 import { requirementError } from "../framework/selectors.ts";
 import type { Fields } from "./config-fields.ts";
 import type { NodeAffinityArgs } from "./node-affinity.ts";
@@ -39,10 +39,7 @@ export function argsIn(plugin: string, fields: Fields, args: PluginArgs): Plugin
       fields.only("bindTimeoutSeconds", "shape", ...META);
       const timeout = fields.integer("bindTimeoutSeconds", 600);
       if (timeout < 0)
-        fields.flaw(
-          "bindTimeoutSeconds",
-          `Invalid value: ${timeout}: invalid BindTimeoutSeconds, should not be a negative value`,
-        );
+        fields.invalid("bindTimeoutSeconds", timeout, "invalid BindTimeoutSeconds, should not be a negative value");
       return args;
     }
     default:
@@ -57,14 +54,14 @@ function fitArgs(fields: Fields, defaults: NodeResourcesFitArgs): NodeResourcesF
   const ignoredResourceGroups = fields.texts("ignoredResourceGroups", []);
   for (const [i, group] of ignoredResourceGroups.entries())
     if (group.includes("/"))
-      fields.flaw(`ignoredResourceGroups[${i}]`, `Invalid value: "${group}": resource group name can't contain '/'`);
+      fields.invalid(`ignoredResourceGroups[${i}]`, group, "resource group name can't contain '/'");
   for (const [name, list] of [
     ["ignoredResources", ignoredResources],
     ["ignoredResourceGroups", ignoredResourceGroups],
   ] as const)
     for (const [i, one] of list.entries())
       if (requirementError({ key: one, operator: "Exists", values: [] }) !== null)
-        fields.flaw(`${name}[${i}]`, `Invalid value: "${one}": must be a qualified name`);
+        fields.invalid(`${name}[${i}]`, one, "must be a qualified name");
   if (!fields.has("scoringStrategy"))
     return { ignoredResources, ignoredResourceGroups, scoringStrategy: defaults.scoringStrategy };
   const strategy = fields.mapping("scoringStrategy");
@@ -99,7 +96,7 @@ function resourcesIn(fields: Fields, defaults: readonly ResourceSpec[], weightMa
     const weight = one.integer("weight", 1) || 1;
     if (weight <= 0 || weight > weightMax) {
       const range = weightMax === 1 ? "must be 1" : `not in valid range (0, ${weightMax}]`;
-      one.flaw("weight", `Invalid value: ${weight}: resource weight of ${name} ${range}`);
+      one.invalid("weight", weight, `resource weight of ${name} ${range}`);
     }
     if (name === "") one.flaw("name", "Required value");
     else if (names.has(name)) one.flaw("", `Duplicate value: "${name}"`);
@@ -114,12 +111,11 @@ function shapeIn(fields: Fields): readonly ShapePoint[] {
     one.only("utilization", "score");
     const utilization = one.integer("utilization", 0);
     const score = one.integer("score", 0);
-    if (utilization < 0 || utilization > 100)
-      one.flaw("utilization", `Invalid value: ${utilization}: not in valid range [0-100]`);
-    if (score < 0 || score > 10) one.flaw("score", `Invalid value: ${score}: not in valid range [0-10]`);
+    if (utilization < 0 || utilization > 100) one.invalid("utilization", utilization, "not in valid range [0-100]");
+    if (score < 0 || score > 10) one.invalid("score", score, "not in valid range [0-10]");
     const before = i === 0 ? -1 : all[i - 1]!.integer("utilization", 0);
     if (utilization <= before)
-      one.flaw("utilization", `Invalid value: ${utilization}: utilization values must be sorted in increasing order`);
+      one.invalid("utilization", utilization, "utilization values must be sorted in increasing order");
     return { utilization, score };
   });
   if (points.length === 0 && fields.has("shape"))
@@ -131,7 +127,7 @@ function interPodAffinityArgs(fields: Fields): PluginArgs["InterPodAffinity"] {
   fields.only("hardPodAffinityWeight", "ignorePreferredTermsOfExistingPods", ...META);
   const hardPodAffinityWeight = fields.integer("hardPodAffinityWeight", 1);
   if (hardPodAffinityWeight < 0 || hardPodAffinityWeight > 100)
-    fields.flaw("hardPodAffinityWeight", `Invalid value: ${hardPodAffinityWeight}: not in valid range [0-100]`);
+    fields.invalid("hardPodAffinityWeight", hardPodAffinityWeight, "not in valid range [0-100]");
   const ignorePreferredTermsOfExistingPods = fields.flag("ignorePreferredTermsOfExistingPods", false);
   return { hardPodAffinityWeight, ignorePreferredTermsOfExistingPods };
 }
@@ -141,20 +137,11 @@ function preemptionArgs(fields: Fields): PluginArgs["DefaultPreemption"] {
   const minCandidateNodesPercentage = fields.integer("minCandidateNodesPercentage", 10);
   const minCandidateNodesAbsolute = fields.integer("minCandidateNodesAbsolute", 100);
   if (minCandidateNodesPercentage < 0 || minCandidateNodesPercentage > 100)
-    fields.flaw(
-      "minCandidateNodesPercentage",
-      `Invalid value: ${minCandidateNodesPercentage}: not in valid range [0, 100]`,
-    );
+    fields.invalid("minCandidateNodesPercentage", minCandidateNodesPercentage, "not in valid range [0, 100]");
   if (minCandidateNodesAbsolute < 0)
-    fields.flaw(
-      "minCandidateNodesAbsolute",
-      `Invalid value: ${minCandidateNodesAbsolute}: not in valid range [0, inf)`,
-    );
+    fields.invalid("minCandidateNodesAbsolute", minCandidateNodesAbsolute, "not in valid range [0, inf)");
   if (minCandidateNodesPercentage === 0 && minCandidateNodesAbsolute === 0)
-    fields.flaw(
-      "minCandidateNodesPercentage",
-      "Invalid value: 0: cannot be zero at the same time as minCandidateNodesAbsolute",
-    );
+    fields.invalid("minCandidateNodesPercentage", 0, "cannot be zero at the same time as minCandidateNodesAbsolute");
   return { minCandidateNodesPercentage, minCandidateNodesAbsolute };
 }
 
@@ -181,7 +168,7 @@ function constraintIn(fields: Fields): DefaultConstraint {
   const maxSkew = fields.integer("maxSkew", 0);
   const topologyKey = fields.text("topologyKey", "");
   const whenUnsatisfiable = fields.text("whenUnsatisfiable", "");
-  if (maxSkew <= 0) fields.flaw("maxSkew", `Invalid value: ${maxSkew}: must be greater than zero`);
+  if (maxSkew <= 0) fields.invalid("maxSkew", maxSkew, "must be greater than zero");
   if (topologyKey === "") fields.flaw("topologyKey", "Required value: can not be empty");
   if (whenUnsatisfiable !== "DoNotSchedule" && whenUnsatisfiable !== "ScheduleAnyway")
     fields.flaw(
@@ -223,7 +210,7 @@ function nodeAffinityArgs(fields: Fields): NodeAffinityArgs {
   for (const term of required.list("nodeSelectorTerms")) checkTerm(term);
   for (const preferred of added.list("preferredDuringSchedulingIgnoredDuringExecution")) {
     const weight = preferred.integer("weight", 0);
-    if (weight < 1 || weight > 100) preferred.flaw("weight", `Invalid value: ${weight}: must be in the range 1-100`);
+    if (weight < 1 || weight > 100) preferred.invalid("weight", weight, "must be in the range 1-100");
     checkTerm(preferred.mapping("preference"));
   }
   return fields.flaws.length > 0
@@ -236,11 +223,9 @@ function checkTerm(term: Fields): void {
   for (const name of ["matchExpressions", "matchFields"] as const)
     for (const one of term.list(name)) {
       one.only("key", "operator", "values");
-      const operator = one.text("operator", "") as NonNullable<
-        NodeSelectorTerm["matchExpressions"]
-      >[number]["operator"];
+      const operator = one.text("operator", "") as NodeSelectorRequirement["operator"];
       if (!["In", "NotIn", "Exists", "DoesNotExist", "Gt", "Lt"].includes(operator))
-        one.flaw("operator", `Invalid value: "${operator}": not a valid selector operator`);
+        one.invalid("operator", operator, "not a valid selector operator");
       const error = requirementError({ key: one.text("key", ""), operator, values: one.texts("values", []) });
       if (error !== null) one.flaw("", error);
     }

@@ -69,6 +69,11 @@ export class Fields {
     this.flaws.push({ field: this.#at(name), message });
   }
 
+  /** Records that a field has a value of the right type that is not allowed. */
+  invalid(name: string, value: number | string, reason: string): void {
+    this.flaw(name, `Invalid value: ${typeof value === "string" ? `"${value}"` : value}: ${reason}`);
+  }
+
   #typed<T>(name: string, otherwise: T, expected: string, isRight: (value: unknown) => boolean): T {
     const value = this.raw(name);
     if (value === undefined) return otherwise;

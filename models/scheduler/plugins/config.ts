@@ -69,17 +69,13 @@ export function readConfiguration(value: unknown): ConfigurationRead {
       `no kind "${kind}" is registered for version "${apiVersion}": expected ${KIND} of ${API_VERSION}`,
     );
   const parallelism = fields.integer("parallelism", 16);
-  if (parallelism <= 0)
-    fields.flaw("parallelism", `Invalid value: ${parallelism}: should be an integer value greater than zero`);
+  if (parallelism <= 0) fields.invalid("parallelism", parallelism, "should be an integer value greater than zero");
   const percentage = percentageIn(fields, 0);
   const initial = fields.integer("podInitialBackoffSeconds", 1);
   const max = fields.integer("podMaxBackoffSeconds", 10);
-  if (initial <= 0) fields.flaw("podInitialBackoffSeconds", `Invalid value: ${initial}: must be greater than 0`);
+  if (initial <= 0) fields.invalid("podInitialBackoffSeconds", initial, "must be greater than 0");
   if (max < initial)
-    fields.flaw(
-      "podMaxBackoffSeconds",
-      `Invalid value: ${max}: must be greater than or equal to PodInitialBackoffSeconds`,
-    );
+    fields.invalid("podMaxBackoffSeconds", max, "must be greater than or equal to PodInitialBackoffSeconds");
   if (fields.list("extenders").length > 0)
     fields.flaw("extenders", "Invalid value: extenders are other programs, and cannot be asked here");
   const profiles = profilesIn(fields, percentage);
@@ -91,7 +87,7 @@ export function readConfiguration(value: unknown): ConfigurationRead {
 function percentageIn(fields: Fields, otherwise: number): number {
   const percentage = fields.integer("percentageOfNodesToScore", otherwise);
   if (fields.has("percentageOfNodesToScore") && (percentage < 0 || percentage > 100))
-    fields.flaw("percentageOfNodesToScore", `Invalid value: ${percentage}: not in valid range [0-100]`);
+    fields.invalid("percentageOfNodesToScore", percentage, "not in valid range [0-100]");
   return percentage;
 }
 
@@ -145,7 +141,7 @@ function refIn(fields: Fields, mustExist: boolean): PluginRef {
   else if (mustExist && !isPlugin(name))
     fields.flaw("name", `plugin "${name}" does not exist: expected one of ${pluginNames().join(", ")}`);
   const weight = fields.integer("weight", 0);
-  if (weight < 0) fields.flaw("weight", `Invalid value: ${weight}: must not be negative`);
+  if (weight < 0) fields.invalid("weight", weight, "must not be negative");
   return { name, weight };
 }
 
@@ -157,8 +153,7 @@ function pluginConfigIn(profile: Fields): PluginArgs {
     const name = one.text("name", "");
     if (names.has(name)) one.flaw("", `Duplicate value: "${name}"`);
     names.add(name);
-    if (!isPlugin(name))
-      one.flaw("name", `Invalid value: "${name}": was not found among the plugins ${pluginNames().join(", ")}`);
+    if (!isPlugin(name)) one.invalid("name", name, `was not found among the plugins ${pluginNames().join(", ")}`);
     else args = argsIn(name, one.mapping("args"), args);
   }
   return args;

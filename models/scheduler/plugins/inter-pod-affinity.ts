@@ -1,5 +1,6 @@
 /** Keeps pods near others, or away from them (plugins/interpodaffinity). */
 import type { StringMap } from "../../machinery/kinds/index.ts";
+import { NOTHING } from "../../machinery/selectors.ts";
 import { type AffinityTerm, matchesTerm, withNamespacesFound } from "../framework/affinity-terms.ts";
 import { gridAt } from "../framework/grid.ts";
 import type { NodeInfo } from "../framework/node-info.ts";
@@ -185,14 +186,12 @@ function withExisting(
     const index = result.findIndex((one) => one.key === key);
     if (index >= 0) result = result.with(index, moved(result[index]!, slot, change));
     else {
-      const { topology, counts } = tallied(snapshot, { ...termTally(term), selectors: [NOBODY] });
+      const { topology, counts } = tallied(snapshot, { ...termTally(term), selectors: [NOTHING] });
       result = [...result, moved({ key, tally: { term, topology, counts, total: 0 }, changes: null }, slot, change)];
     }
   }
   return result;
 }
-
-const NOBODY = { nothing: true, requirements: [] } as const;
 
 function moved<C extends Pick<ExistingTerm, "changes"> & { readonly tally: Pick<Tally, "topology"> }>(
   count: C,

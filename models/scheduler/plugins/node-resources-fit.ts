@@ -25,6 +25,7 @@ export interface InsufficientResource {
 }
 
 const ENOUGH: readonly InsufficientResource[] = Object.freeze([]);
+const STANDARD_RESOURCES = ["cpu", "memory", "ephemeral-storage"];
 
 /** The requests of all pods must fit into what the node can allocate (plugins/noderesources/fit.go). */
 export function nodeResourcesFit(args: NodeResourcesFitArgs): Plugin<never, readonly WantedResource[]> {
@@ -75,7 +76,6 @@ export function insufficientResources(
   info: NodeInfo,
   ignored: Pick<NodeResourcesFitArgs, "ignoredResources" | "ignoredResourceGroups">,
 ): readonly InsufficientResource[] {
-  const { allocatable, requested } = info;
   let found = ENOUGH;
   if (info.pods.length + 1 > info.allowedPods)
     found = [
@@ -88,36 +88,22 @@ export function insufficientResources(
         unresolvable: false,
       },
     ];
-  if (requests.milliCpu > 0 && requests.milliCpu > allocatable.milliCpu - requested.milliCpu)
-    found = withLack(found, "cpu", requests.milliCpu, requested.milliCpu, allocatable.milliCpu);
-  if (requests.memoryBytes > 0 && requests.memoryBytes > allocatable.memoryBytes - requested.memoryBytes)
-    found = withLack(found, "memory", requests.memoryBytes, requested.memoryBytes, allocatable.memoryBytes);
-  const storage = requests.ephemeralStorageBytes;
-  if (storage > 0 && storage > allocatable.ephemeralStorageBytes - requested.ephemeralStorageBytes)
-    found = withLack(
-      found,
-      "ephemeral-storage",
-      storage,
-      requested.ephemeralStorageBytes,
-      allocatable.ephemeralStorageBytes,
-    );
-  for (const name of others) {
-    if (isIgnored(name, ignored)) continue;
-    const used = requestOf(requested, name);
-    const capacity = requestOf(allocatable, name);
-    if (requestOf(requests, name) > capacity - used)
-      found = withLack(found, name, requestOf(requests, name), used, capacity);
-  }
+  for (const name of STANDARD_RESOURCES) found = withLack(found, name, requestOf(requests, name), info);
+  for (const name of others)
+    if (!isIgnored(name, ignored)) found = withLack(found, name, requestOf(requests, name), info);
   return found;
 }
 
+/** Adds a resource to the list if the node has less of it left than is requested. */
 function withLack(
   found: readonly InsufficientResource[],
   resource: string,
   requested: number,
-  used: number,
-  capacity: number,
+  info: NodeInfo,
 ): readonly InsufficientResource[] {
+  const used = requestOf(info.requested, resource);
+  const capacity = requestOf(info.allocatable, resource);
+  if (requested <= 0 || requested <= capacity - used) return found;
   const lack = { resource, reason: `Insufficient ${resource}`, requested, used, capacity };
   return [...found, { ...lack, unresolvable: requested > capacity }];
 }

@@ -4,7 +4,7 @@ import type { Plugin } from "../framework/plugin.ts";
 import { unresolvable } from "../framework/status.ts";
 import { isTolerated } from "../framework/taints.ts";
 
-const CORDONED: Taint = Object.freeze({ key: UNSCHEDULABLE_TAINT, effect: "NoSchedule" });
+export const CORDONED: Taint = Object.freeze({ key: UNSCHEDULABLE_TAINT, effect: "NoSchedule" });
 const UNSCHEDULABLE = unresolvable("node(s) were unschedulable");
 
 /**

@@ -92,18 +92,12 @@ export function pluginNamed(name: string, args: PluginArgs): Plugin | null {
   return Object.hasOwn(FACTORIES, name) ? FACTORIES[name]!(args) : null;
 }
 
-const METHODS: Readonly<Record<string, keyof Plugin>> = {
-  preEnqueue: "preEnqueue",
-  preFilter: "preFilter",
-  filter: "filter",
-  preScore: "preScore",
-  score: "score",
-  reserve: "reserve",
-};
+/** The extension points at which the framework calls a method of the same name. */
+const METHODS = ["preEnqueue", "preFilter", "filter", "preScore", "score", "reserve"] as const;
 
 /** Whether a plugin takes part at an extension point. */
 export function isAskedAt(name: string, point: string, args: PluginArgs): boolean {
   if (Object.hasOwn(BUILT_IN, name)) return BUILT_IN[name]!.includes(point);
-  const method = METHODS[point];
+  const method = METHODS.find((one) => one === point);
   return method !== undefined && pluginNamed(name, args)?.[method] !== undefined;
 }

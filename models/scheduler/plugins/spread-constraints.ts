@@ -6,7 +6,7 @@ import { HOSTNAME_LABEL as HOSTNAME, ZONE_LABEL } from "../../machinery/well-kno
 import type { Listers } from "../framework/listers.ts";
 import { labelIn } from "../framework/node-affinity.ts";
 import { bothSelectors, isEmptySelector, selectorError } from "../framework/selectors.ts";
-import type { Population, TallyRequest } from "../framework/tallies.ts";
+import type { PodCriteria, Population, TallyRequest } from "../framework/tallies.ts";
 import { EACH_NODE } from "../framework/topology.ts";
 
 export type DefaultConstraint = Omit<TopologySpreadConstraint, "labelSelector">;
@@ -167,7 +167,7 @@ export function nodeTally(constraint: Constraint, pod: Pod): TallyRequest {
  * Returns the criteria for the pods that a constraint counts: those in the pod's namespace that match the selector and
  * are not being deleted. An empty selector matches none.
  */
-function podsOf({ selector }: Constraint, pod: Pod): Pick<TallyRequest, "namespaces" | "selectors" | "livingOnly"> {
+function podsOf({ selector }: Constraint, pod: Pod): PodCriteria {
   const counting = isEmptySelector(selector) ? NOTHING : selector;
   return { namespaces: [pod.metadata.namespace ?? ""], selectors: [counting], livingOnly: true };
 }

@@ -11,7 +11,7 @@ import { NO_PROVISIONER } from "../../machinery/well-known.ts";
 import type { Listers } from "../framework/listers.ts";
 import { labelIn } from "../framework/node-affinity.ts";
 import { found, type Plugin, type PreFilterAnswer, type Reservation, refusal } from "../framework/plugin.ts";
-import { failed, SKIP, type Status, unresolvable } from "../framework/status.ts";
+import { failed, SKIP, unresolvable } from "../framework/status.ts";
 import { claimsError, type PodClaims, podClaimsOf, SELECTED_NODE } from "./claims.ts";
 import { isVolumeUsableAt, matchingVolume, sizeOfClaim } from "./volume-match.ts";
 
@@ -37,7 +37,7 @@ export const volumeBinding: Plugin<PodClaims> = {
     if (claims === null) return null;
     const volumes = volumesAt(claims, node, listers);
     if (typeof volumes === "string") return failed(volumes);
-    return volumes.reasons.length === 0 ? null : statusOf(volumes.reasons);
+    return volumes.reasons.length === 0 ? null : unresolvable(...volumes.reasons);
   },
   reserve: (state, { listers }, { node }) => (state === null ? NO_RESERVATION : reservation(state, node, listers)),
 };
@@ -51,10 +51,6 @@ function preFilter(pod: Pod, listers: Listers): PreFilterAnswer<PodClaims> {
   // The volume controller binds them, perhaps to a volume that the pod cannot reach.
   if (claims.immediate.length > 0) return refusal(unresolvable("pod has unbound immediate PersistentVolumeClaims"));
   return found(claims);
-}
-
-function statusOf(reasons: readonly string[]): Status {
-  return unresolvable(...reasons);
 }
 
 /**

@@ -1,7 +1,6 @@
 import type { PersistentVolume, Pod } from "../../machinery/kinds/index.ts";
-import { annotationOf } from "../../machinery/meta.ts";
+import { classOfClaim } from "../../machinery/storage-class.ts";
 import {
-  BETA_STORAGE_CLASS_ANNOTATION,
   BETA_REGION_LABEL as OLD_REGION,
   BETA_ZONE_LABEL as OLD_ZONE,
   REGION_LABEL as REGION,
@@ -59,9 +58,8 @@ function placesOf(pod: Pod, { claims, volumes, classes }: Listers): readonly Vol
     if (claim === null) return unresolvable(notFound("persistentvolumeclaims", name));
     const { volumeName = "" } = claim.spec;
     if (volumeName === "") {
-      const className = annotationOf(claim, BETA_STORAGE_CLASS_ANNOTATION) ?? claim.spec.storageClassName;
-      if (className === undefined || className === "")
-        return unresolvable("PersistentVolumeClaim had no pv name and storageClass name");
+      const className = classOfClaim(claim);
+      if (className === "") return unresolvable("PersistentVolumeClaim had no pv name and storageClass name");
       const storageClass = classes.get("", className);
       if (storageClass === null) return unresolvable(notFound("storageclasses.storage.k8s.io", className));
       const mode = storageClass.volumeBindingMode;
