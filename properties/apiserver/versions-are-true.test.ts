@@ -44,3 +44,18 @@ test("the answer to a get is judged too", () => {
   expect(answered("2")).toBeNull();
   expect(answered("3")).toMatch("which is not what was stored at that version");
 });
+
+test("a custom resource may differ from its stored form only in another version, or after its definition changed", () => {
+  const proxy = { apiVersion: "a.example/v1", kind: "Proxy", metadata: { name: "a", namespace: "default", uid: "u" } };
+  const violated = (generation: number, changes: Loose) => {
+    const definition = { kind: "CustomResourceDefinition", metadata: { name: "proxys.a.example", generation } };
+    const run = new ClusterHarness(versionsAreTrue);
+    run.write("/registry/a.example/proxys/default/a", JSON.stringify(proxy));
+    run.put({ apiVersion: "apiextensions.k8s.io/v1", ...definition } as Loose);
+    return run.send("api-1", "kubelet-1", told({ ...proxy, ...changes }, 2)).violated;
+  };
+  expect(violated(1, {})).toBeNull();
+  expect(violated(1, { apiVersion: "a.example/v2" })).toBeNull();
+  expect(violated(2, { spec: { port: 80 } })).toBeNull();
+  expect(violated(1, { spec: { port: 80 } })).toMatch("which is not what was stored");
+});

@@ -1,9 +1,9 @@
 import type { ProcessId } from "../../models/kernel/index.ts";
 import type { KubeObject } from "../../models/machinery/kinds/index.ts";
-import { resourceOfKind } from "../../models/machinery/resources.ts";
+import { DEFINITIONS, resourceOfKind } from "../../models/machinery/resources.ts";
 import { describeMismatch } from "../../src/engine/checkers/mismatch.ts";
 import type { ClusterMessage, ClusterProperty } from "../cluster/cluster-property.ts";
-import { clusterLedgerOf } from "../cluster/ledger.ts";
+import { type Change, type ClusterLedger, clusterLedgerOf } from "../cluster/ledger.ts";
 import { type Fields, keyOf, same, sameExcept } from "../cluster/objects.ts";
 
 /**
@@ -30,7 +30,8 @@ export const versionsAreTrue: ClusterProperty = {
       const key = keyOf(object);
       const changes = ledger.changesAt(revision);
       if (changes === undefined && revision <= ledger.revision) return;
-      const change = changes?.find((one) => one.key === key && one.resource === resource);
+      // The plural of a custom kind cannot be derived from its name.
+      const change = changes?.find((one) => one.key === key && (one.after ?? one.before)?.kind === object.kind);
       const stored = change?.after ?? change?.before;
       if (stored === null || stored === undefined)
         return context.violate(
@@ -43,10 +44,8 @@ export const versionsAreTrue: ClusterProperty = {
           },
         );
       // A deletion may have changed the metadata of the last state.
-      if (
-        isLast || change!.after === null ? stored.metadata.uid === object.metadata.uid : sameButVersion(stored, object)
-      )
-        return;
+      const mayDiffer = isLast || change!.after === null || mayBeConverted(ledger, change!, object);
+      if (mayDiffer ? stored.metadata.uid === object.metadata.uid : sameButVersion(stored, object)) return;
       context.violate(
         `${server} returns ${resource} ${key} at version ${revision}, which is not what was stored at that version${resource === "secrets" ? "" : `, in ${describeMismatch("", withoutVersion(stored), withoutVersion(object))}`}`,
         {
@@ -74,6 +73,15 @@ export const versionsAreTrue: ClusterProperty = {
     });
   },
 };
+
+/**
+ * Whether a server may rightly change an object when it reads it: to another API version, or by the defaults and the
+ * pruning of a CustomResourceDefinition that has changed.
+ */
+function mayBeConverted(ledger: ClusterLedger, { resource, after }: Change, object: KubeObject): boolean {
+  const generation = ledger.get(DEFINITIONS, resource)?.object.metadata.generation ?? 1;
+  return after!.apiVersion !== object.apiVersion || generation > 1;
+}
 
 function withoutVersion(object: KubeObject): unknown {
   return { ...object, metadata: { ...object.metadata, resourceVersion: undefined } };
