@@ -29,6 +29,13 @@ test("violated when one step replaces a committed entry, and the log gets no sho
   expect(harness().step("m2", { log: logOf(1, 3, 3) }).violated).toMatch("m2 loses index 2 of term 1");
 });
 
+test("violated when an older snapshot replaces a compacted log", () => {
+  const compacted = (prevIndex: number) => ({ log: { ...logOf(), prevIndex, prevTerm: 1 } });
+  const run = harness().step("m2", compacted(2));
+  expect(run.violated).toBeNull();
+  expect(run.step("m2", compacted(1)).violated).toMatch("m2 loses index 2 of term 1");
+});
+
 test("a deposed leader may overwrite the copy of a member that has not reached the term of the commit", () => {
   const cutIn = (currentTerm: number) =>
     harness()

@@ -54,6 +54,7 @@ export const committedEntriesStay: RaftProperty = {
 
 /** Returns the first index whose entry a step has cut off or has replaced by one of another term, or null. */
 function firstLost(before: Log, after: Log): Index | null {
+  if (lastIndex(after) < before.prevIndex) return before.prevIndex;
   const first = Math.max(before.prevIndex + 1, firstChange(before, after));
   for (let index = first; index <= lastIndex(before); index++)
     if (termAt(before, index) !== termAt(after, index)) return index;
