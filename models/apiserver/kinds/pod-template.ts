@@ -54,7 +54,10 @@ export function validateLastingTemplate(
     );
 }
 
-/** Checks the selector and the pod template of a Deployment, a ReplicaSet or a DaemonSet. */
+/**
+ * Checks the selector and the pod template of a Deployment, a ReplicaSet or a DaemonSet. Kubernetes has one wording for
+ * the first two: "deployment" for the selector, and "ReplicaSet" for the template.
+ */
 export function validateSelectedTemplate(spec: WorkloadSpec, kind: "ReplicaSet" | "DaemonSet", errors: Errors): void {
   validateSelector(spec.selector, kind === "DaemonSet" ? "daemonset" : "deployment", errors);
   validateSelectorMatches(spec, errors);

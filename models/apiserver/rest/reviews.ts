@@ -1,3 +1,8 @@
+/**
+ * Runs admission policies and calls admission webhooks during a request. When a handler needs a webhook response that
+ * has not arrived, it returns the call to make. Once the response arrives, the handler runs again from the start and
+ * finds it.
+ */
 import { deepEqual } from "../../machinery/equality.ts";
 import type { KubeObject, Scale } from "../../machinery/kinds/index.ts";
 import { mutateByPolicies } from "../admission/dynamic/mutating-policies.ts";

@@ -38,7 +38,8 @@ export function validateResource(object: JsonObject, path: string, errors: Error
   const own: Errors = [];
   // An embedded resource does not need a name, so validate it with a placeholder.
   const named = { ...meta, name: meta.name || "name" };
-  validateObjectMeta(named, Boolean(meta.namespace), pathSegment, own, true);
+  const hasPlainFinalizers = true;
+  validateObjectMeta(named, Boolean(meta.namespace), pathSegment, own, hasPlainFinalizers);
   for (const error of own) errors.push({ ...error, field: at(error.field) });
 }
 
