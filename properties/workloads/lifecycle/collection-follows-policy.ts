@@ -18,6 +18,7 @@ import {
   ORPHAN,
   ownersOf,
   placeOfOwner,
+  referenceTo,
 } from "./owners.ts";
 
 /**
@@ -100,7 +101,10 @@ function whyNotGarbage(session: LeaderSession, request: DeleteRequest, sync: Syn
   const live = owners.find((_, at) => states[at] === "solid" || states[at] === "unconfirmed");
   if (live !== undefined) return `collects ${nameOf(item)} without knowing that its owner ${live.name} is gone`;
   const mayCloseCycle = unchangedDependents(session, sync.view, uidOf(item)).some((one) => awaits(one, FOREGROUND));
-  const blocking = ownersOf(sync.told(resource, key)!).find(({ blockOwnerDeletion }) => blockOwnerDeletion === true);
+  // The patch that unblocks the owners reaches only the first reference with each UID (strategicpatch, mergeSlice). A
+  // reference that has begun to block since the read does not count, because the deletion then meets a conflict.
+  const patched = sync.told(resource, key)!;
+  const blocking = owners.find(({ uid }) => blocks(item, uid) && referenceTo(patched, uid)?.blockOwnerDeletion);
   if (states.includes("waiting") && mayCloseCycle && blocking !== undefined)
     return `collects ${nameOf(item)}, which may be in a cycle, while it still blocks its owner ${blocking.name}`;
   const allowed = policiesFor(session, item, states.includes("waiting"), sync);

@@ -44,6 +44,34 @@ describe("collection-follows-policy", () => {
     expect(collects(true)).toMatch(/while it still blocks its owner owner/);
   });
 
+  test("it may still block through a later reference, or through a second one with the same UID", () => {
+    const blocking = { ...reference, blockOwnerDeletion: true };
+    const unblocked = { ...reference, blockOwnerDeletion: false };
+    const collects = (read: readonly Loose[], patched: readonly Loose[]) => {
+      const item = withMeta(dependent(true), { ownerReferences: read });
+      const back = { ...reference, name: "dependent", uid: item.metadata.uid };
+      const run = story(item, deleting(withMeta(owner, { ownerReferences: [back] }), "foregroundDeletion"));
+      const { uid, resourceVersion } = run.cached(item).metadata;
+      const object = withMeta(item, { ownerReferences: patched });
+      run.asks("get", item).asks("get", owner);
+      run.asks("patch", item, { patch: { metadata: { uid } } }, { kind: "object", object });
+      const options = { preconditions: { uid, resourceVersion }, propagationPolicy: "Foreground" };
+      return run.asks("delete", item, { options }).violated;
+    };
+    expect(collects([blocking], [unblocked, { ...blocking, name: "other", uid: "other" }])).toBeNull();
+    expect(collects([{ ...blocking, name: "misnamed" }, blocking], [unblocked, blocking])).toBeNull();
+    expect(collects([blocking], [blocking])).toMatch(/while it still blocks its owner owner/);
+  });
+
+  test("a foreground deletion waits for a dependent whose second reference blocks it", () => {
+    const item = withMeta(dependent(true), {
+      ownerReferences: [reference, { ...reference, blockOwnerDeletion: true }],
+    });
+    const run = story(item, deleting(owner, "foregroundDeletion"));
+    const patch = { metadata: { resourceVersion: run.cached(owner).metadata.resourceVersion, finalizers: [] } };
+    expect(run.asks("get", owner).asks("patch", owner, { patch }).violated).toMatch(/which still has the dependent/);
+  });
+
   test("an orphan may be patched twice", () => {
     const item = dependent(true);
     const patch = { metadata: { uid: item.metadata.uid, ownerReferences: [{ $patch: "delete", uid: reference.uid }] } };

@@ -38,12 +38,14 @@ export function dependentsIn(view: View, owner: Uid): readonly KubeObject[] {
   );
 }
 
-function referenceTo(dependent: KubeObject, owner: Uid): OwnerReference | undefined {
+/** Returns the first reference of an object to an owner. */
+export function referenceTo(dependent: KubeObject, owner: Uid): OwnerReference | undefined {
   return dependent.metadata.ownerReferences?.find(({ uid }) => uid === owner);
 }
 
+/** Whether any reference of an object to an owner blocks that owner's deletion (graph.go, blockingDependents). */
 export function blocks(dependent: KubeObject, owner: Uid): boolean {
-  return referenceTo(dependent, owner)?.blockOwnerDeletion === true;
+  return ownersOf(dependent).some(({ uid, blockOwnerDeletion }) => uid === owner && blockOwnerDeletion === true);
 }
 
 /**
