@@ -45,7 +45,9 @@ export function remainingBackoff(
   if (failuresAfterLastSuccess === 0) return 0;
   let backoff = baseUs;
   for (let i = 1; i < failuresAfterLastSuccess && backoff < maxUs; i++) backoff *= 2;
-  return Math.max(0, Math.min(backoff, maxUs) - (wall - (lastFailureAt ?? wall)));
+  // The maximum limits only a delay that has been doubled.
+  if (failuresAfterLastSuccess > 1) backoff = Math.min(backoff, maxUs);
+  return Math.max(0, backoff - (wall - (lastFailureAt ?? wall)));
 }
 
 /**

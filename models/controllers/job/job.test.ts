@@ -460,6 +460,12 @@ describe("backoff", () => {
       remainingBackoff({ failuresAfterLastSuccess: failures, lastFailureAt: 0 }, 0, 10 * SECOND, 600 * SECOND) / SECOND;
     expect([0, 1, 2, 3, 6, 7, 8, 40].map(left)).toEqual([0, 10, 20, 40, 320, 600, 600, 600]);
   });
+
+  test("the maximum does not shorten the first delay", () => {
+    const left = (failures: number) =>
+      remainingBackoff({ failuresAfterLastSuccess: failures, lastFailureAt: 0 }, 0, 10, 5);
+    expect([1, 2].map(left)).toEqual([10, 5]);
+  });
 });
 
 describe("a Job with a ready pod", () => {

@@ -31,7 +31,10 @@ export function backoffEnds(facts: JobFacts, streak: Streak, index: number | nul
   const { podBackoffUs, podBackoffMaxUs } = config as JobConfig;
   const streaks = facts.limitsEachIndex ? facts.predecessorsOf(index).map(streakOfIndex) : [streak];
   if (streaks.length === 0) return [-Infinity];
-  return streaks.map(({ failures, lastAt }) => lastAt + Math.min(podBackoffMaxUs, podBackoffUs * 2 ** (failures - 1)));
+  // The maximum limits only a delay that has been doubled (backoff_utils.go, getRemainingTimeForFailuresCount).
+  const delayAfter = (failures: number) =>
+    failures === 1 ? podBackoffUs : Math.min(podBackoffMaxUs, podBackoffUs * 2 ** (failures - 1));
+  return streaks.map(({ failures, lastAt }) => lastAt + delayAfter(failures));
 }
 
 function streakOfIndex(pod: Pod): Streak {
