@@ -38,9 +38,9 @@ export function isReadyInTheFuture(ledger: ClusterLedger, now: Micros, pod: Pod)
 }
 
 /**
- * Detects pods that become available late because the controller manager's clock was corrected. A controller converts
- * the time at which a pod becomes available into a monotonic timer. If its wall clock was far behind then, the timer
- * still fires late after the clock is corrected (FindMinNextPodAvailabilityCheck).
+ * Detects timers that fire late because the controller manager's clock was corrected. A controller converts the time at
+ * which a pod becomes available, or a Job's backoff or deadline ends, into a monotonic timer. If its wall clock was far
+ * behind then, the timer still fires late after the clock is corrected (FindMinNextPodAvailabilityCheck, manageJob).
  */
 export class LateTimers {
   /**
@@ -60,12 +60,16 @@ export class LateTimers {
   }
 
   /**
-   * Whether a late timer may delay a pod's availability: the pod's Ready time lay in the leader's future before the
-   * clock jumped, and its workload has not been written since.
+   * Whether a workload's timer for a time may be late: that time lay in the leader's future before the clock jumped,
+   * and the workload has not been written since.
    */
+  isLate(workload: Stored, at: Micros): boolean {
+    return this.#jump !== null && workload.atUs <= this.#jump.atUs && at > this.#jump.from + BEHIND_US;
+  }
+
+  /** Whether a late timer may delay a pod's availability. */
   holdsBack(workload: Stored, pod: Pod): boolean {
-    if (this.#jump === null || workload.atUs > this.#jump.atUs) return false;
-    const { status, lastTransitionTime = "" } = conditionOf(pod.status?.conditions, "Ready") ?? {};
-    return status === "True" && microsOf(lastTransitionTime) > this.#jump.from + BEHIND_US;
+    const { status, lastTransitionTime } = conditionOf(pod.status?.conditions, "Ready") ?? {};
+    return status === "True" && lastTransitionTime !== undefined && this.isLate(workload, microsOf(lastTransitionTime));
   }
 }

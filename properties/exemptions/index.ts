@@ -32,6 +32,7 @@ import { Refusals } from "./refusals.ts";
 
 export class Exemptions {
   readonly ledger: ClusterLedger;
+  readonly lateTimers: LateTimers;
   readonly #context: ClusterContext;
   readonly #calls: CallLedger;
   readonly #programs: Programs;
@@ -40,7 +41,6 @@ export class Exemptions {
   readonly #flapping: Flapping;
   readonly #evictions: Evictions;
   readonly #refusals: Refusals;
-  readonly #lateTimers: LateTimers;
   #awaitsSecrets: boolean | undefined;
   #awaitsVolumes: boolean | undefined;
 
@@ -54,7 +54,7 @@ export class Exemptions {
     this.#flapping = new Flapping(context);
     this.#evictions = new Evictions(this.ledger);
     this.#refusals = new Refusals(context);
-    this.#lateTimers = new LateTimers(this.ledger);
+    this.lateTimers = new LateTimers(this.ledger);
   }
 
   /**
@@ -159,7 +159,7 @@ export class Exemptions {
     const { object } = workload;
     const { minReadySeconds = 0 } = (object as ReplicaSet).spec;
     if (minReadySeconds > 0 && isReadyInTheFuture(this.ledger, this.#context.now(), pod)) return "clock";
-    if (minReadySeconds > 0 && this.#lateTimers.holdsBack(workload, pod)) return "clock";
+    if (minReadySeconds > 0 && this.lateTimers.holdsBack(workload, pod)) return "clock";
     return this.ofPreemption(object);
   }
 

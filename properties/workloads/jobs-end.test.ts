@@ -68,6 +68,21 @@ test("nothing is pending while the backoff counts from a time far in the manager
   expect(managed(harness().put(job("job:1")), -61).pending, "it has not failed").toMatch(/0 failures/);
 });
 
+test("a correction of the manager's clock does not end the wait, unless the Job is written afterwards", () => {
+  const lease = (seconds: number) =>
+    objectOf("Lease", "kube-controller-manager", {
+      metadata: { namespace: "kube-system" },
+      spec: { holderIdentity: "leader", renewTime: at(seconds) },
+    });
+  const corrected = (run: ClusterHarness) => managed(run.put(lease(-3600)).after(2).put(lease(2)), 0);
+  const pod = jobPodOf("a", { owner: job("job:1"), exitCode: 1 });
+  const failed = corrected(harness().put(job("job:1")).put(pod).remove(pod));
+  expect(failed.pending).toBeNull();
+  expect(failed.after(1).put(job("job:1", { failed: 1 })).pending).toMatch(/1 failures/);
+  const limited = job("web:1", { startTime: at(0) }, { activeDeadlineSeconds: 10 });
+  expect(corrected(harness().put(limited)).pending).toBeNull();
+});
+
 test("nothing is pending while a Job that ignores failures has started far in the manager's future", () => {
   const withRule = (action: string) => {
     const spec = { activeDeadlineSeconds: 10, podFailurePolicy: { rules: [{ action }] } };

@@ -34,7 +34,7 @@ const KEPT_US: Micros = 10_000_000;
  * Checks that a Job whose programs exit eventually completes or fails. Jobs that are suspended, have a parallelism of 0
  * or are managed by another controller need not end. A Job is exempt while it waits for a time that another clock has
  * put far into its manager's future: the end of its last failed pod, from which the backoff counts (backoff_utils.go),
- * or its start, from which the deadline counts.
+ * or its start, from which the deadline counts. A correction of the manager's clock does not shorten that wait.
  */
 export const jobsEnd: ClusterProperty = {
   id: "workloads/jobs-end",
@@ -45,7 +45,7 @@ export const jobsEnd: ClusterProperty = {
     'kubernetes concepts, Job: "A Job creates one or more Pods and will continue to retry execution of the Pods until a specified number of them successfully terminate"; kubernetes#78721, #125410, #109485',
   monitor(context) {
     const exemptions = exemptionsOf(context);
-    const { ledger } = exemptions;
+    const { ledger, lateTimers } = exemptions;
     const programs = programsOf(context);
     const createdAt = new Map<Uid, Micros>();
     ledger.on<Job>("jobs", ({ before, after, atUs }) => {
@@ -72,29 +72,34 @@ export const jobsEnd: ClusterProperty = {
     /** How far the wall clock of each controller manager is ahead of true time. */
     const managers = new Map<string, Micros>();
     const managersWall = () => context.now() + Math.min(...managers.values());
-    const isAhead = (at: Micros | undefined) => at !== undefined && at > managersWall() + BEHIND_US;
-    const mayWait = ({ metadata, spec, status: { startTime } = {} }: Job) =>
-      isAhead(failedAt.get(metadata.uid ?? "")) ||
-      (needsDeadline(spec) && startTime !== undefined && isAhead(microsOf(startTime)));
+    const isAhead = (stored: Stored, at: Micros | undefined) =>
+      at !== undefined && (at > managersWall() + BEHIND_US || lateTimers.isLate(stored, at));
+    const mayWait = (stored: Stored) => {
+      const { metadata, spec, status: { startTime } = {} } = stored.object as Job;
+      if (isAhead(stored, failedAt.get(metadata.uid ?? ""))) return true;
+      return needsDeadline(spec) && startTime !== undefined && isAhead(stored, microsOf(startTime));
+    };
     const isNew = (job: Job) => {
       const owner = controllerOf(job);
       if (owner?.kind !== "CronJob" || (ledger.byUid(owner.uid)?.object as CronJob)?.spec.suspend === true)
         return false;
       return context.now() - (createdAt.get(job.metadata.uid ?? "") ?? 0) <= NEW_US;
     };
-    const hasNearDeadline = ({ spec: { activeDeadlineSeconds }, status: { startTime } = {} }: Job) =>
-      activeDeadlineSeconds !== undefined &&
-      startTime !== undefined &&
-      microsOf(startTime) + activeDeadlineSeconds * 1_000_000 <= managersWall() + NEAR_US;
+    const hasNearDeadline = (stored: Stored) => {
+      const { spec, status: { startTime } = {} } = stored.object as Job;
+      if (spec.activeDeadlineSeconds === undefined || startTime === undefined) return false;
+      const deadline = microsOf(startTime) + spec.activeDeadlineSeconds * 1_000_000;
+      return deadline <= managersWall() + NEAR_US && !isAhead(stored, microsOf(startTime));
+    };
     const reasonOf = (stored: Stored): Reason | null => {
       const job = stored.object as Job;
-      if (hasEnded(job) || isOnHold(job) || hasNearDeadline(job)) return null;
+      if (hasEnded(job) || isOnHold(job) || hasNearDeadline(stored)) return null;
       if (programs.neverEnds(job.spec.template.spec, job.spec.template.metadata ?? {})) return "endless";
       // An adopted pod has the programs of another template.
       const active = podsOf(ledger, job.metadata.uid ?? "").filter(({ object }) => isActive(object));
       const { spec: ofJob } = job.spec.template;
       if (active.some(({ object }) => programs.neverEnds(object.spec, object.metadata, ofJob))) return "endless";
-      return exemptions.ofWorkload(stored) ?? (mayWait(job) ? "clock" : null);
+      return exemptions.ofWorkload(stored) ?? (mayWait(stored) ? "clock" : null);
     };
     const mustEnd = (job: Job) => !isDeleting(job) && !isNew(job) && !isOnHold(job) && !hasEnded(job);
     return exemptions.with(
