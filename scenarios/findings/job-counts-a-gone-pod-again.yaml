@@ -13,6 +13,7 @@ properties:
   - workloads/batch/job-status-is-true
   - workloads/batch/job-ends-for-its-reason
   - workloads/batch/job-deletes-surplus-pods
+  - workloads/batch/job-pods-stay-until-counted
 scenario: scenarios/control-plane/job-counts-a-gone-pod-again.yaml
 # job_controller.go, removeTrackingFinalizerFromPods: after NotFound, the pod is counted, but the removal of its finalizer
 # is no longer expected. The next sync takes the cached pod for a new one. The fix keeps the expectation.
