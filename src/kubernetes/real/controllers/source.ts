@@ -151,6 +151,7 @@ const FIXES: RealSource["fixes"] = {
     after(JOB, "job.Status.CompletionTime = &finishedCond.LastTransitionTime", "completeAfterStart(&job.Status)"),
   ],
   "job-counts-a-gone-pod-again": [replacing(JOB, "pod := pods[i]", "pod := pods[i]; jm := withGonePodsExpected(jm)")],
+  "job-counts-a-pod-as-both": [and(JOB, "return p.Status.Phase == v1.PodSucceeded", "!isRecordedAsFailed(jobCtx, p)")],
   "job-ignores-an-adopted-pod": [
     before(JOB, "pods, err = cm.ClaimPods(ctx, pods)", "jm.forgetRemovalsFromOrphans(ctx, j, pods)"),
   ],
