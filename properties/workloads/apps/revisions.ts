@@ -37,10 +37,12 @@ export function updateRevisionOf(owner: Versioned, revisions: readonly Controlle
 }
 
 /**
- * Returns the ControllerRevisions of a StatefulSet or DaemonSet as the controller's cache had them when a sync began.
+ * Returns the ControllerRevisions that a sync has read from its cache. A DaemonSet reads them at once, and a StatefulSet
+ * after its adoptions and releases, which are its only patches (stateful_set_control.go, UpdateStatefulSet).
  */
-export function revisionsIn({ owner, moments }: Sync<Versioned>): ControllerRevision[] {
-  return moments[0]!.view.membersOf(REVISIONS, owner);
+export function revisionsIn({ owner, moments, exchanges }: Sync<Versioned>): ControllerRevision[] {
+  const lastPatch = owner.kind === "StatefulSet" ? exchanges.findLastIndex((one) => one.request.verb === "patch") : -1;
+  return moments[lastPatch + 1]!.view.membersOf(REVISIONS, owner);
 }
 
 /**

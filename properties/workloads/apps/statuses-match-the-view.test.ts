@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { Loose } from "../../cluster/testing.ts";
+import { type Loose, withMeta } from "../../cluster/testing.ts";
 import { statusesMatchTheView } from "./statuses-match-the-view.ts";
 import { node, REFUSED, SyncStory, web, webPod, webRevision, webSet } from "./testing.ts";
 
@@ -131,4 +131,14 @@ test("a DaemonSet that waits for its pods keeps the observed generation of the s
     new SyncStory(statusesMatchTheView, set({ observedGeneration: 1 }), [webRevision("DaemonSet", 2), node(0)]);
   expect(story().gets(set({})).updates(set(counts)).violated).toBeNull();
   expect(story().updates(set(counts)).violated).toMatch("status.observedGeneration: expected 1, got 0");
+});
+
+test("a StatefulSet reads its revisions after it has released a pod", () => {
+  const status = { observedGeneration: 1, currentRevision: "v2", updateRevision: "v2" };
+  const written = (story: SyncStory) =>
+    story.sees(webRevision("StatefulSet", 2)).updates(web("StatefulSet", {}, { status })).violated;
+  const story = () => new SyncStory(statusesMatchTheView, web("StatefulSet"));
+  const released = withMeta(webPod("StatefulSet", 0), { ownerReferences: [] });
+  expect(written(story().patches(released, {}))).toBeNull();
+  expect(written(story().creates(webPod("StatefulSet", 0)))).toMatch("status.updateRevision: expected nothing");
 });
