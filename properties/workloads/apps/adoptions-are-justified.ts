@@ -32,7 +32,7 @@ interface OwnerPatch {
  * Whether an adoption or a release has failed earlier in a sync, which then does not know which objects it owns. It is
  * not a failure if the object is already gone or released.
  */
-function afterFailedClaim({ owner, exchanges }: Sync<Owner>): boolean {
+export function afterFailedClaim({ owner, exchanges }: Sync<Owner>): boolean {
   return exchanges.some(({ request, response }) => {
     if (request.verb === "get")
       return request.resource === `${owner.kind.toLowerCase()}s` && !confirms(response, owner);

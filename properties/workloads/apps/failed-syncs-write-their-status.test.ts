@@ -53,3 +53,12 @@ test("only a rolling update writes its status after a refused update, and only a
   for (const ending of [story(2), story(1, { paused: true }), story(1, { strategy: { type: "Recreate" } })])
     expect(ending.ends().violated).toBeNull();
 });
+
+test("a DaemonSet writes no status if it then also fails to release a pod", () => {
+  const left = (response?: Loose) =>
+    refused("DaemonSet", {}, [node(0)])
+      .patches(webPod("DaemonSet", 1), {}, response)
+      .ends().violated;
+  expect(left(REFUSED)).toBeNull();
+  expect(left()).toMatch("leaves a status that is outdated");
+});

@@ -5,6 +5,7 @@ import type { ClusterProperty } from "../../cluster/cluster-property.ts";
 import { conditionOf } from "../../cluster/objects.ts";
 import { leadersOf } from "../../controllers/leaders.ts";
 import { type Exchange, resourceOf, type Sync } from "../../controllers/sync.ts";
+import { afterFailedClaim } from "./adoptions-are-justified.ts";
 import { wrongCount } from "./counts.ts";
 import { CREATE_ERROR, hasDeadline } from "./deployment-progress-is-reported.ts";
 import { deploymentCounts, scalesDownInRollout, setsIn } from "./deployments.ts";
@@ -62,7 +63,8 @@ function isFailedChange({ request, response }: Exchange): boolean {
 /** Describes why a sync could not have written the status that its owner already has, or returns null if it could. */
 function outdatedBy<O extends ReplicaSet | StatefulSet | DaemonSet>(check: RequestCheck<O>, sync: Sync<O>) {
   const { owner, moments } = sync;
-  if (claimsRevisions(sync)) return null;
+  // A DaemonSet claims its pods again before it counts them (daemon_controller.go, updateDaemonSetStatus).
+  if (claimsRevisions(sync) || afterFailedClaim(sync)) return null;
   const unchanged = updateRequest({ ...owner, status: owner.status ?? {} } as O, "status");
   const reasons = moments.map((moment) => check(sync, unchanged, moment));
   const observed = { observedGeneration: owner.metadata.generation ?? 0 };

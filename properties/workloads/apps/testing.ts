@@ -73,8 +73,8 @@ export class SyncStory extends ControllerStory {
     return this.#sends("update", object, { object }, response);
   }
 
-  patches(object: Loose, patch: Loose): this {
-    return this.#sends("patch", object, { patch });
+  patches(object: Loose, patch: Loose, response?: Loose): this {
+    return this.#sends("patch", object, { patch }, response);
   }
 
   deletes(object: Loose): this {
