@@ -60,3 +60,11 @@ test("expectations hold back a successor only if the sync has changed a pod afte
   expect(idle(creating())).toBe("node-0 has no pod");
   expect(idle(creating().creates(webPod("DaemonSet", 1)))).toBeNull();
 });
+
+test("the status need not count a node that has joined after its pod", () => {
+  const set = web("DaemonSet", {}, { status: { observedGeneration: 1 } });
+  const story = (...others: Loose[]) =>
+    new SyncStory(idleDaemonSetsAreDone, set, [webRevision("DaemonSet", 2), webPod("DaemonSet", 0), ...others]);
+  expect(story(node(0)).ends().violated).toMatch("status.desiredNumberScheduled: expected 1, got 0");
+  expect(story().ends().after(1).sees(node(0)).ends().violated).toBeNull();
+});

@@ -25,14 +25,21 @@ export const idleDaemonSetsAreDone: ClusterProperty = {
     "A DaemonSet for which no work is planned has a pod on each eligible node and no surplus one, can take no step of its update, and has a right status and history.",
   source: "kubernetes pkg/controller/daemon: syncDaemonSet and its event handlers; update.go, rollingUpdate",
   monitor(context) {
-    /** The leaders that have seen a node change or go. */
+    /** The leaders that have seen a node change or go, or join the cluster after its pods. */
     const changed = new Set<LeaderSession>();
-    leadersOf(context).watch(context, (leader) =>
-      leader.onSeen<Node>("nodes", (_key, before, after) => {
-        if (before !== undefined && (after === undefined || !same(traitsOf(before), traitsOf(after))))
-          changed.add(leader);
-      }),
-    );
+    leadersOf(context).watch(context, (leader) => {
+      let hadStarted = false;
+      leader.afterStep(() => {
+        hadStarted ||= leader.controller("daemonset")?.hasStarted === true;
+      });
+      leader.onSeen<Node>("nodes", (name, before, after) => {
+        const isChange =
+          before === undefined
+            ? hadStarted && leader.view.all<Pod>("pods").some((pod) => nodeOf(pod) === name)
+            : after === undefined || !same(traitsOf(before), traitsOf(after));
+        if (isChange) changed.add(leader);
+      });
+    });
     return checkIdle(context, "daemonset", ["pods", "nodes", REVISIONS], (idle) =>
       workLeft(idle, changed.has(idle.leader)),
     );
@@ -46,7 +53,7 @@ function traitsOf({ metadata, spec }: Node): unknown {
 /**
  * Whether a DaemonSet's latest sync saw the current nodes, each as eligible as it is now. A change of a node triggers a
  * sync only if a pod must be created there, or a bound one deleted (daemon_controller.go, syncNodeUpdate). A sync
- * without a request cannot be observed, so its nodes are known only while no node has changed or been deleted.
+ * without a request cannot be observed, so its nodes are known only until a node changes, goes, or joins with a pod.
  */
 function hasSeenTheNodes({ owner, view, latest }: Idle<DaemonSet>, hasNodeChanged: boolean): boolean {
   const nodesIn = (one: View) => one.all<Node>("nodes").map((node) => [uidOf(node), eligibilityOf(owner, node)]);
