@@ -106,3 +106,12 @@ test("a claim needs no labels if its template has none, and the selector has onl
   const bare = objectOf("PersistentVolumeClaim", "data-web-0");
   expect(story({ volumeClaimTemplates, selector }).creates(bare).violated).toBeNull();
 });
+
+test("a sync stops at a pod that lacks the volume of a claim that is being deleted", () => {
+  const spec = { volumeClaimTemplates, podManagementPolicy: "Parallel" };
+  const deleting = withMeta(claim, { deletionTimestamp: "2026-01-01T00:00:00Z" });
+  const written = (seen: Loose) => story(spec, seen, deleting).updates(web("StatefulSet", spec)).violated;
+  const volumes = [{ name: "data", persistentVolumeClaim: { claimName: "data-web-0" } }];
+  expect(written(pod(0))).toBeNull();
+  expect(written(webPod("StatefulSet", 0, 2, { spec: { volumes } }))).toMatch("leaves pod web-1 to a later sync");
+});

@@ -107,7 +107,8 @@ function ofStatus(sync: Sync<StatefulSet>, { view, wall }: Moment): string | nul
     const pod = pods.get(ordinal);
     // The sync fails at a claim that is being deleted (stateful_pod_control.go, createPersistentVolumeClaims).
     const claims = claimsIn(view, set, `${set.metadata.name}-${ordinal}`);
-    if ((pod === undefined || phaseOf(pod) === "Pending") && claims.some(isDeleting)) return null;
+    const createsClaims = pod === undefined || phaseOf(pod) === "Pending" || (!isTerminal(pod) && !hasClaims(set, pod));
+    if (createsClaims && claims.some(isDeleting)) return null;
     const isAwaited = isOrdered(set) && whyUnavailable(set, pod, wall) !== null;
     const isReached = pod !== undefined && !isTerminal(pod) && (!isAwaited || phaseOf(pod) === "Pending");
     const wrong = isReached ? neglectedClaim(sync, pod.metadata.name, view) : undefined;
