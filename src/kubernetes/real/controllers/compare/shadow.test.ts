@@ -1,10 +1,11 @@
-import { describe, expect, test } from "vitest";
+import { describe, expect, test, vi } from "vitest";
 import { DONE } from "../../../../../models/controllers/controller.ts";
 import { emptyOrderedMap, mapSet } from "../../../../../models/kernel/index.ts";
 import { NO_WRITES, staleResource } from "../../../../../models/machinery/client/consistency.ts";
 import {
   createRequest,
   deleteRequest,
+  getRequest,
   patchRequest,
   updateRequest,
 } from "../../../../../models/machinery/client/requests.ts";
@@ -88,6 +89,23 @@ test("an object that is gone ends the adoption of revisions, but not that of pod
     return compare([a], [b, a], [OK, gone]).kind;
   };
   expect([kindFor("controllerrevisions"), kindFor("pods")]).toEqual(["skipped", "different"]);
+});
+
+test("a pod that is gone ends the relabelling", () => {
+  const [a, b] = ["a", "b"].map((name) =>
+    patchRequest("pods", "default", name, { metadata: { labels: { app: "x" } } }),
+  );
+  expect(compare([a, b], [b], [statusResponse(failure("NotFound", 404, "gone"))]).kind).toBe("skipped");
+});
+
+test("the model goes on at once after the read of a revision with another hash", () => {
+  const read = (name: string) => getRequest("controllerrevisions", "default", name);
+  const answered = vi.fn(() => DONE);
+  const shadow = shadowOf({ sync: () => ({ kind: "call", request: read("web-a"), task: 0 }), answered });
+  shadow.began("default/web");
+  shadow.requested("default/web", "1", read("web-b"));
+  shadow.answered("1", objectResponse(pod("web-b")));
+  expect(answered).toHaveBeenCalledOnce();
 });
 
 test("the order of a pod's volumes is no difference", () => {

@@ -66,6 +66,13 @@ function isSamePatch(one: Write, other: Write): boolean {
   return isAlike && differencesOf(ofOne!, ofOther!).length === 0;
 }
 
+/** Whether a sync fails if the object of this request is gone. The adoption or the release of a pod goes on. */
+function needsItsObject(request: ApiRequest): boolean {
+  const isRelabelling =
+    request.verb === "patch" && (request.patch as Partial<KubeObject>).metadata?.labels !== undefined;
+  return isRelabelling || request.resource === "controllerrevisions";
+}
+
 /** The turn of a model that waits until its caches show its own writes. */
 type Waiting = Parameters<typeof wrote>[0];
 
@@ -183,9 +190,9 @@ export class Shadow implements ControllerTurn {
       const isSettled = hasEnded || free.some((one) => !alike.includes(one) && isWriteRequest(one.request));
       const unchanged = this.#unchangedBy(request, sync);
       const isTaken = (one: Call) => unchanged === null || this.#unchangedBy(one.request, sync) !== null;
-      const call = [named, isSettled || request.verb === "create" ? alike[0] : undefined].find(
-        (one) => one && isTaken(one),
-      );
+      // A new object may have another hash in its name, and a sync reads that name if it is taken.
+      const mayBeRenamed = request.verb === "create" || request.verb === "get";
+      const call = [named, isSettled || mayBeRenamed ? alike[0] : undefined].find((one) => one && isTaken(one));
       const ownAnswer =
         unchanged !== null && isSettled ? ({ kind: "object", object: unchanged, warnings: [] } as const) : undefined;
       const response = call === undefined ? ownAnswer : call.response;
@@ -242,10 +249,7 @@ export class Shadow implements ControllerTurn {
     // It also adopts and relabels objects in the order of a Go map, so a failure may end the sync at another object.
     const endsElsewhere = ({ request, isTaken }: Call) =>
       isTaken && [...real, ...model].every((write) => isSamePatch(write, described(request)));
-    // Unlike a pod, a revision that is gone ends the adoptions too.
-    const gone = calls.filter(
-      ({ request, response = null }) => request.resource === "controllerrevisions" && isNotFound(response),
-    );
+    const gone = calls.filter(({ request, response = null }) => isNotFound(response) && needsItsObject(request));
     if ([...failed, ...gone].some(endsElsewhere)) return { kind: "skipped" };
     const difference = this.#keptDifferenceOf(sync, real, model);
     if (difference !== undefined) return { kind: "kept", difference };
