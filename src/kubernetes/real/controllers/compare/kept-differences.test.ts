@@ -72,6 +72,12 @@ test("the deletion of another revision explains a sync only if both have one num
   expect(inPlaceOfA(deletes("b"))).toMatch("two revisions with one number");
   expect(inPlaceOfA(deletes("c"))).toBeUndefined();
   expect(inPlaceOfA([])).toBeUndefined();
+  const beforeFailureOfA = (real: Loose) => {
+    const calls = [...real, ...deletes("a")].map((request) => ({ request, response: null }));
+    return nameOf(objectOf("DaemonSet", "web"), { before, calls, real, model: [] });
+  };
+  expect(beforeFailureOfA(deletes("b"))).toMatch("two revisions with one number");
+  expect(beforeFailureOfA(deletes("c"))).toBeUndefined();
 });
 
 test("the hash of a new ReplicaSet explains a sync only if the name is taken", () => {

@@ -140,14 +140,18 @@ function sharesOrdinal(set: StatefulSet, caches: Caches): boolean {
   return new Set(pods.map(({ metadata }) => ordinalOf(metadata.name))).size < pods.length;
 }
 
-/** Whether the real controller and the model delete different revisions that have the same number. */
-function deletesTiedRevision({ owner, before, real, model }: DifferentSync): boolean {
+/**
+ * Whether the real controller and the model delete different revisions that have the same number. A deletion that fails
+ * for both may also have ended the model's sync before it came to the other revision.
+ */
+function deletesTiedRevision({ owner, before, calls, real, model }: DifferentSync): boolean {
   const revisions = before<ControllerRevision>("controllerrevisions").list(owner.metadata.namespace);
   const numbersIn = (writes: readonly ApiRequest[]) => {
     const names = writes.filter((write) => kindOf(write) === "delete controllerrevisions").map(nameIn);
     return new Set(revisions.filter(({ metadata }) => names.includes(metadata.name)).map(({ revision }) => revision));
   };
-  return !numbersIn(real).isDisjointFrom(numbersIn(model));
+  const failed = calls.filter(({ request, response = null }) => !isSuccess(response) && !real.includes(request));
+  return !numbersIn(real).isDisjointFrom(numbersIn([...model, ...failed.map(({ request }) => request)]));
 }
 
 /** Whether it depends on the order of the failed pods of an index which of them counts as the last one. */
