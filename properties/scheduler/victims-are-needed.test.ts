@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { ClusterHarness, objectOf } from "../cluster/testing.ts";
+import { ClusterHarness, type Loose, objectOf } from "../cluster/testing.ts";
 import { decided, nodeOf, pendingPod, schedulerState } from "./testing.ts";
 import { ordersOf, victimsAreNeeded } from "./victims-are-needed.ts";
 
@@ -78,4 +78,32 @@ test("violated by victims of a possible order that cost more than those of anoth
   expect(after([one, two, big, on("n2", "other", "2", 1)], decision)).toBe(
     "one, two on n1 are preempted for default/a, but other on n2 would cost less, by the sum of priorities",
   );
+});
+
+const withPort = (pod: Loose) => {
+  const containers = [{ ...pod.spec.containers[0], ports: [{ containerPort: 80, hostPort: 80 }] }];
+  return { ...pod, spec: { ...pod.spec, containers } };
+};
+const budgetOfKept = objectOf("PodDisruptionBudget", "b", {
+  spec: { selector: { matchLabels: { app: "kept" } } },
+  status: { disruptionsAllowed: 1 },
+});
+const kept = (name: string) => on("n1", name, "500m", 1, { app: "kept" });
+
+/** Judges the decision for a pod that needs a host port, with a budget that allows one disruption. */
+function afterConflict(pods: readonly Loose[], decision: Loose) {
+  const state = schedulerState(nodes, pods, { others: { poddisruptionbudgets: [budgetOfKept] } });
+  const pod = withPort(pendingPod("a", { cpu: "500m", priority: 10 }));
+  return new ClusterHarness(victimsAreNeeded).step("scheduler-1", decided(state, pod, decision)).violated;
+}
+
+test("another node may cost more in one order of its equally important pods", () => {
+  const listener = withPort(kept("listener"));
+  expect(afterConflict([listener, kept("other"), high], { nominated: "n2", victims: [high] })).toBeNull();
+  expect(afterConflict([listener, high], { nominated: "n2", victims: [high] })).toContain("listener on n1 would cost");
+});
+
+test("the victims may violate a budget in only some orders of equally important pods", () => {
+  const listener = withPort(kept("listener"));
+  expect(afterConflict([kept("other"), listener, high], { nominated: "n1", victims: [listener] })).toBeNull();
 });

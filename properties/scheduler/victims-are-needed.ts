@@ -1,4 +1,4 @@
-import type { Pod, PodDisruptionBudget } from "../../models/machinery/kinds/index.ts";
+import type { Node, Pod, PodDisruptionBudget } from "../../models/machinery/kinds/index.ts";
 import { describeMismatch } from "../../src/engine/checkers/mismatch.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { keyOf } from "../cluster/objects.ts";
@@ -41,19 +41,21 @@ function whatIsWrong(decided: Decided): string | null {
   const isTaken = (choice: Choice) =>
     choice.victims.length === taken.length && choice.victims.every((one) => taken.includes(keyOf(one)));
   // The real scheduler takes pods of the same importance in any order, and a pod that has not started as starting now.
-  const { wall } = decided;
-  const spared = podsOn(known.cluster, node!)
+  const choicesOn = (on: Node, orders: Iterable<readonly string[]>) =>
+    Iterator.from(orders).map((order) => {
+      const byTie = (one: Pod, two: Pod) => order.indexOf(keyOf(one)) - order.indexOf(keyOf(two));
+      return choiceOn(known, pod, on, budgets, { wall: decided.wall, byTie })!;
+    });
+  const lowerOn = (on: Node) => podsOn(known.cluster, on).filter((one) => priorityOf(one) < priorityOf(pod));
+  const spared = lowerOn(node!)
     .map(keyOf)
     .filter((key) => !taken.includes(key));
-  let real: Choice | null = null;
-  for (const order of ordersOf(spared, taken)) {
-    const byTie = (one: Pod, two: Pod) => order.indexOf(keyOf(one)) - order.indexOf(keyOf(two));
-    const choice = choiceOn(known, pod, node!, budgets, { wall, byTie })!;
-    if (!isTaken(choice)) continue;
-    real = choice;
-    break;
-  }
-  const own = real ?? usual;
+  const ownChoices = () =>
+    [ordersOf(spared, taken), ordersOfTies(lowerOn(node!))]
+      .values()
+      .flatMap((orders) => choicesOn(node!, orders))
+      .filter(isTaken);
+  const own = ownChoices().next().value ?? usual;
   if (own.victims.length === 0 && victims.length > 0)
     return `${named(victims)} on ${nominated} are preempted for ${name}, but it fits there without a victim`;
   if (!isTaken(own))
@@ -61,10 +63,9 @@ function whatIsWrong(decided: Decided): string | null {
   for (const other of known.cluster.nodes) {
     const choice = other === node ? null : choiceOn(known, pod, other, budgets);
     if (choice === null || !isBetter(choice, isTaken(usual) ? usual : own)) continue;
-    // The cost of that node may depend on the order of its pods of the same importance.
-    const bySize = (one: Pod, two: Pod) => requested(one, "cpu") - requested(two, "cpu");
-    const orders = [bySize, (one: Pod, two: Pod) => bySize(two, one)];
-    if (!orders.every((byTie) => isBetter(choiceOn(known, pod, other, budgets, { wall, byTie })!, own))) continue;
+    // The costs of both nodes may depend on the order of their pods of the same importance.
+    const cheapest = ownChoices().reduce((best, one) => (isBetter(one, best) ? one : best), own);
+    if (!choicesOn(other, ordersOfTies(lowerOn(other))).every((one) => isBetter(one, cheapest))) continue;
     const better =
       choice.victims.length === 0
         ? `it fits on ${other.metadata.name} without a victim`
@@ -95,4 +96,23 @@ export function* ordersOf(spared: readonly string[], victims: readonly string[])
   for (let early = 0; early <= victims.length; early++)
     for (let place = spared.length; place >= 0; place--)
       yield [...victims.slice(0, early), ...spared.slice(0, place), ...victims.slice(early), ...spared.slice(place)];
+}
+
+/** The number of pods whose subsets {@link ordersOfTies} tries. Each further one doubles the number of orders. */
+const TIED_MAX = 8;
+
+/**
+ * Yields orders of the pods that share their priority and start time with another one. Each subset comes first once,
+ * with the smallest pods first and with the largest first. For up to four pods, these are all orders.
+ */
+function* ordersOfTies(pods: readonly Pod[]): Generator<readonly string[]> {
+  const groups = Map.groupBy(pods, (pod) => `${priorityOf(pod)} ${pod.status?.startTime}`);
+  const tied = [...groups.values()].filter(({ length }) => length > 1).flat();
+  const keys = tied.toSorted((one, two) => requested(one, "cpu") - requested(two, "cpu")).map(keyOf);
+  for (let subset = 0; subset < 2 ** Math.min(keys.length, TIED_MAX); subset++) {
+    const first = keys.filter((_, i) => i < TIED_MAX && (subset & (1 << i)) !== 0);
+    const order = [...first, ...keys.filter((key) => !first.includes(key))];
+    yield order;
+    yield order.toReversed();
+  }
 }
