@@ -46,3 +46,10 @@ test("holds if both pods fit, if the second one is more important, or if the nom
   noted.run.note("scheduler-1", "scheduler/preemption-failed");
   expect(takes(noted, later("1", 5))).toBeNull();
 });
+
+test("a nominated pod counts in its latest version, even before its status shows the nomination", () => {
+  const { metadata, ...shrunk } = pendingPod("first", { cpu: "500m", priority: 10 });
+  const latest = { ...shrunk, metadata: { ...metadata, resourceVersion: "99" } };
+  expect(takes(begin(), later("1", 5), schedulerState(nodes, [latest]))).toBeNull();
+  expect(takes(begin(), later("2", 5), schedulerState(nodes, [latest]))).toContain("takes the room on n1");
+});

@@ -76,8 +76,8 @@ function forgetSettled(own: Map<Uid, Nomination>, { process, state }: Decided): 
     else if (now.metadata.resourceVersion !== nomination.pod.metadata.resourceVersion) {
       const said = now.status?.nominatedNodeName ?? "";
       const before = nomination.pod.status?.nominatedNodeName ?? "";
-      if (said === nomination.node) own.set(uid, { ...nomination, pod: now });
-      else if (said !== before || before !== "") own.delete(uid);
+      if (said === nomination.node || (said === "" && before === "")) own.set(uid, { ...nomination, pod: now });
+      else own.delete(uid);
     }
   }
 }
