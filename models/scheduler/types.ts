@@ -266,8 +266,9 @@ export interface Decision {
   readonly nominated: string;
   readonly victims: readonly PodInfo[];
   /**
-   * The pod that preemption has worked for, if it was relabeled or replaced during the attempt, or null if it was
-   * deleted. The filters have not seen that change. Only the real scheduler reads the pod twice (preemption.go, Preempt).
+   * The pod that preemption has worked for, if it was relabeled, bound or replaced during the attempt, or null if it
+   * was deleted. The filters have not seen that change. Only the real scheduler reads the pod twice (preemption.go,
+   * Preempt).
    */
   readonly changedPod?: Pod | null;
 }

@@ -101,6 +101,7 @@ test.for([
   ["stays as it was", first, false],
   ["is relabeled", { ...first, metadata: { ...first.metadata, labels: { app: "b" } } }, true],
   ["is replaced", { ...first, metadata: { ...first.metadata, uid: "other" } }, true],
+  ["is bound", podOf("first", "n1"), true],
   ["is deleted", null, true],
 ] as const)("a rejection is a decision if its pod %s during the attempt", ([, latest, isChanged]) => {
   const { state } = turnAfter(attempt(first));

@@ -170,7 +170,8 @@ function reject(turn: SchedulerTurn, report: Extract<SchedulerReport, { kind: "r
   const { message, plugins, nominated, victims } = report;
   const latest = turn.api.view<Pod>("pods").byKey(queued.key);
   const isSame = latest?.metadata.uid === queued.uid;
-  const isChanged = !isSame || !deepEqual(latest.metadata.labels, pod.pod.metadata.labels);
+  const isChanged =
+    !isSame || Boolean(latest.spec.nodeName) || !deepEqual(latest.metadata.labels, pod.pod.metadata.labels);
   const onNode = nodesOf(state.snapshot.nodes).find(({ name }) => name === nominated)?.pods ?? [];
   decide(turn, {
     ...(isSame && latest.status && { pod: { ...pod, pod: { ...pod.pod, status: latest.status } } }),
