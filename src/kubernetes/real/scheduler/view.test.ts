@@ -76,6 +76,15 @@ test("a reserved volume counts until its binding fails, unless it has been writt
   expect(keys()).toEqual(["PersistentVolume disk", "disk"]);
 });
 
+test.for(["first", "second"])("a written volume of two pods no longer counts when the binding of %s fails", (uid) => {
+  const volume: Loose = { apiVersion: "v1", kind: "PersistentVolume", metadata: { name: "disk" }, spec: {} };
+  const reserved = { kind: "reserved", objects: [volume] } as const;
+  const turn = turnAfter(attempt(first), CHOSEN, reserved, attempt(second), CHOSEN, reserved);
+  followAnswer(turn, { kind: "object", object: volume } as Loose);
+  follow(turn, { kind: "unreserved", uid });
+  expect(turn.state.storage.volumes.size).toBe(0);
+});
+
 test("a written claim no longer counts after its binding has failed", () => {
   const claim: Loose = { apiVersion: "v1", kind: "PersistentVolumeClaim", metadata: { name: "data" }, spec: {} };
   const turn = turnAfter(attempt(first), CHOSEN, { kind: "reserved", objects: [claim] });

@@ -85,15 +85,17 @@ export function followRequest({ state }: SchedulerTurn, request: ApiRequest): vo
 /**
  * A volume that the scheduler has written stays assumed until the informer shows it, even if the binding of its pod
  * fails. So it moves from that binding to an entry of its own. A claim does not stay, because only a copy of the list of
- * claims gets the written version (binder.go, BindPodVolumes).
+ * claims gets the written version (binder.go, BindPodVolumes). Nor does a volume that several pods write: all but one
+ * get a conflict, which restores the volume, and the answer does not say which pod has succeeded.
  */
 export function followAnswer({ state }: SchedulerTurn, response: ApiResponse | null): void {
   const written = objectOf<Written>(response);
   if (written?.kind !== "PersistentVolume") return;
   const isIt = (object: Written) => object.kind === written.kind && keyOf(object) === keyOf(written);
-  const [uid, cycle] = mapEntries(state.bindings).find(([, { toWrite }]) => toWrite.some(isIt)) ?? [];
-  if (cycle === undefined) return;
-  state.bindings = mapSet(state.bindings, uid!, { ...cycle, toWrite: cycle.toWrite.filter((one) => !isIt(one)) });
+  const writers = mapEntries(state.bindings).filter(([, { toWrite }]) => toWrite.some(isIt));
+  if (writers.length !== 1) return;
+  const [uid, cycle] = writers[0]!;
+  state.bindings = mapSet(state.bindings, uid, { ...cycle, toWrite: cycle.toWrite.filter((one) => !isIt(one)) });
   const own = { ...cycle, toWrite: [], written: [written] };
   state.bindings = mapSet(state.bindings, `${written.kind} ${keyOf(written)}`, own);
 }
