@@ -246,6 +246,9 @@ const FIXES: RealSource["fixes"] = {
     and("statefulset/stateful_pod_control", "if pvc.DeletionTimestamp != nil", "!keepsDeletedClaim(pod)"),
   ],
   "pod-gone-before-it-was-seen": [...countingHiddenPods(REPLICASET, "rsc"), ...countingHiddenPods(DAEMON, "dsc")],
+  "replicaset-divides-by-zero": [
+    before(REPLICASET, "ratio := float64(", "if hasNoRatio(now.Sub(youngestTime)) { continue }"),
+  ],
   "replicaset-status-on-a-successor": [
     wrapping(
       "replicaset/replica_set_utils",
