@@ -4,7 +4,7 @@ reference: unreported; the review of kubernetes PR 101767 names the zero denomin
 affects: Kubernetes 1.36.3
 evidence: reproduced
 reproducedOn: simulator
-severity: delay
+severity: unsafe
 consequence: The controller manager exits with "integer divide by zero", and all controllers wait for the next leader.
 preconditions: The controller manager's clock is behind that of an API server, and shows the creationTimestamp of the youngest ready pod, within a millisecond, when the set deletes some of its ready pods.
 suites: [control-plane]
