@@ -1,8 +1,15 @@
+import type { Micros } from "../../models/kernel/index.ts";
 import type { PersistentVolume, Pod, PodDisruptionBudget, Uid } from "../../models/machinery/kinds/index.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
 import { clusterLedgerOf } from "../cluster/ledger.ts";
-import { conditionOf, isTerminal, joinKey, namespaceOf } from "../cluster/objects.ts";
+import { conditionOf, isTerminal, joinKey, namespaceOf, uidOf } from "../cluster/objects.ts";
 import { realText } from "../node/kubelet/pods.ts";
+
+/**
+ * How long the containers and the sandbox of a pod may outlive it. This allowance is needed because, where pods without
+ * a grace period keep being replaced, some pod has always just been deleted.
+ */
+const GRACE_US: Micros = 10_000_000;
 
 /**
  * Checks that eventually no container, address, volume or eviction is left of an object that is gone. Containers and
@@ -17,16 +24,14 @@ export const nothingLeaks: ClusterProperty = {
     'kubernetes pkg/kubelet/kubelet_pods.go, HandlePodCleanups: "stop the workers for no-longer existing pods ... cleanup orphaned pods"; pkg/controller/volume/persistentvolume, syncVolume; pkg/controller/disruption, buildDisruptedPodMap',
   monitor(context) {
     const ledger = clusterLedgerOf(context);
-    /** Pods that the API has known. Others, such as static pods, are not checked. */
-    const known = new Set<Uid>();
-    ledger.on<Pod>("pods", ({ after }) => {
-      if (after?.metadata.uid !== undefined) known.add(after.metadata.uid);
+    /** When each pod ended or was removed. Pods that the API has never known, such as static pods, are not checked. */
+    const goneAt = new Map<Uid, Micros>();
+    ledger.on<Pod>("pods", ({ before, after, atUs }) => {
+      const uid = uidOf((after ?? before)!);
+      if (after === null || isTerminal(after)) goneAt.getOrInsert(uid, atUs);
+      else goneAt.delete(uid);
     });
-    const isGone = (uid: Uid) => {
-      if (!known.has(uid)) return false;
-      const pod = ledger.byUid(uid)?.object as Pod | undefined;
-      return pod === undefined || isTerminal(pod);
-    };
+    const isGone = (uid: Uid) => context.now() - (goneAt.get(uid) ?? Number.POSITIVE_INFINITY) > GRACE_US;
     return ledger.with({
       pending() {
         const hosts = new Set<string>();
