@@ -6,6 +6,7 @@ import type {
   Pod,
   PodSpec,
 } from "../../models/machinery/kinds/index.ts";
+import { milliValue } from "../../models/machinery/quantity.ts";
 
 /** Whether an init container keeps running beside the main containers. */
 export function isSidecar({ restartPolicy }: Container): boolean {
@@ -50,4 +51,17 @@ export function containerStatusesOf({ status }: Pod): readonly ContainerStatus[]
 export function sidecarStatusesOf({ spec, status }: Pod): readonly ContainerStatus[] {
   const sidecars = (spec.initContainers ?? []).filter(isSidecar).map(({ name }) => name);
   return (status?.initContainerStatuses ?? []).filter(({ name }) => sidecars.includes(name));
+}
+
+/**
+ * Returns how much of a resource a pod, or one of its containers, requests in thousandths, as an autoscaler counts it.
+ * Returns NaN if a container has no request.
+ */
+export function requested({ spec }: Pick<Pod, "spec">, resource: string, container?: string): number {
+  const ofPod = container === undefined ? spec.resources?.requests?.[resource] : undefined;
+  if (ofPod !== undefined) return milliValue(ofPod);
+  const sidecars = (spec.initContainers ?? []).filter(isSidecar);
+  const counted = [...spec.containers, ...sidecars].filter(({ name }) => name === (container ?? name));
+  const requests = counted.map(({ resources }) => resources?.requests?.[resource]);
+  return requests.reduce<number>((total, one) => total + (one === undefined ? Number.NaN : milliValue(one)), 0);
 }

@@ -2,9 +2,10 @@ import { AUTOSCALER_DEFAULTS } from "../../models/controllers/horizontal-pod-aut
 import type { Micros } from "../../models/kernel/index.ts";
 import type { Deployment, HorizontalPodAutoscaler, KubeObject, Pod } from "../../models/machinery/kinds/index.ts";
 import type { ClusterContext } from "../cluster/cluster-property.ts";
+import { requested } from "../cluster/containers.ts";
 import { rootOf } from "../cluster/desired.ts";
 import { type ClusterLedger, clusterLedgerOf } from "../cluster/ledger.ts";
-import { conditionOf, isReady, joinKey, microsOf, phaseOf, requestOf, same, selectedBy } from "../cluster/objects.ts";
+import { conditionOf, isReady, joinKey, microsOf, phaseOf, same, selectedBy } from "../cluster/objects.ts";
 
 /**
  * How long an autoscaler still counts as flapping after its last scale-down. After that time it counts as having
@@ -82,8 +83,11 @@ export class Flapping {
 /** Whether the autoscaler aims at the utilization of a resource of which the running pods request different amounts. */
 function haveUnequalRequests(pods: readonly Pod[], { spec }: HorizontalPodAutoscaler): boolean {
   const running = pods.filter((pod) => phaseOf(pod) === "Running");
-  return (spec.metrics ?? []).some(
-    ({ resource }) =>
-      resource?.target.type === "Utilization" && new Set(running.map((pod) => requestOf(pod, resource.name))).size > 1,
-  );
+  return (spec.metrics ?? []).some(({ resource, containerResource }) => {
+    const metric = resource ?? containerResource;
+    if (metric?.target.type !== "Utilization") return false;
+    const requests = running.map((pod) => requested(pod, metric.name, containerResource?.container));
+    // A missing request makes the metric invalid.
+    return !requests.includes(Number.NaN) && new Set(requests).size > 1;
+  });
 }

@@ -1,12 +1,12 @@
 import type { Deployment, HorizontalPodAutoscaler, Pod } from "../../models/machinery/kinds/index.ts";
 import type { ClusterProperty } from "../cluster/cluster-property.ts";
+import { requested } from "../cluster/containers.ts";
 import type { ClusterLedger, Stored } from "../cluster/ledger.ts";
 import { isDeleting, isTerminal, joinKey, namespaceOf, phaseOf, quantityOf, selectedBy } from "../cluster/objects.ts";
 import { isReadyInTheFuture } from "../exemptions/clocks.ts";
 import { exemptionsOf } from "../exemptions/index.ts";
 import type { Reason } from "../exemptions/reasons.ts";
 import { isAmbiguous } from "./apps/autoscaler-status.ts";
-import { requested } from "./apps/recommendation.ts";
 import { sizeOf } from "./apps/replicasets.ts";
 import { firstPending } from "./converging.ts";
 

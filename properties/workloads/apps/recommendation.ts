@@ -6,6 +6,7 @@ import type { AutoscalerConfig } from "../../../models/controllers/horizontal-po
 import type { Micros } from "../../../models/kernel/index.ts";
 import type { HorizontalPodAutoscaler, MetricSpec, Pod } from "../../../models/machinery/kinds/index.ts";
 import { milliValue } from "../../../models/machinery/quantity.ts";
+import { requested } from "../../cluster/containers.ts";
 import { conditionOf, isDeleting, isReady, microsOf, phaseOf } from "../../cluster/objects.ts";
 import { count, sum } from "./counts.ts";
 
@@ -96,19 +97,6 @@ function measure({ resource, containerResource }: MetricSpec, reading: Reading):
     average: Math.floor(sum(measured, (one) => one.used) / measured.length),
     utilization: percent === undefined ? undefined : Math.round(first * percent),
   };
-}
-
-/**
- * Returns how much of a resource a pod, or one of its containers, requests in thousandths. Returns NaN if a container
- * has no request.
- */
-export function requested({ spec }: Pick<Pod, "spec">, resource: string, container?: string): number {
-  const ofPod = container === undefined ? spec.resources?.requests?.[resource] : undefined;
-  if (ofPod !== undefined) return milliValue(ofPod);
-  const sidecars = (spec.initContainers ?? []).filter(({ restartPolicy }) => restartPolicy === "Always");
-  const counted = [...spec.containers, ...sidecars].filter(({ name }) => name === (container ?? name));
-  const requests = counted.map(({ resources }) => resources?.requests?.[resource]);
-  return sum(requests, (request) => (request === undefined ? Number.NaN : milliValue(request)));
 }
 
 type Group = "ignored" | "unready" | "missing" | "measured";
