@@ -71,7 +71,7 @@ test("a StatefulSet's pod is exempt without a claim, unless the set creates that
   expect(exemptionsWithout("data-db-0")).toEqual([]);
 });
 
-test("a pod on a node is exempt only while its kubelet waits for a claim that no volume suits", () => {
+test("a pod on a node is exempt only while its kubelet waits for a claim that is missing, or that no volume suits", () => {
   class WithVolumes extends ClusterHarness {
     constructor() {
       super(replicaSetsConverge);
@@ -86,6 +86,9 @@ test("a pod on a node is exempt only while its kubelet waits for a claim that no
   const cluster = blocked(new WithVolumes()).put(volume("1Gi"));
   expect([cluster.pending, cluster.exemptions]).toMatchObject([null, [{ reason: "a claim has no volume" }]]);
   expect(cluster.put(volume("2Gi")).pending).toMatch(/pod default\/b/);
+  expect(cluster.remove(claim).pending).toBeNull();
+  const own = { volumes: [{ name: "data", persistentVolumeClaim: { claimName: "data-b" } }] };
+  expect(cluster.put({ ...pod, spec: { ...pod.spec, ...own } }).pending).toMatch(/pod default\/b/);
   expect(blocked(new ClusterHarness(replicaSetsConverge)).pending).toMatch(/pod default\/b/);
 });
 

@@ -23,15 +23,17 @@ export class Placement {
   }
 
   /**
-   * Whether a pod that has a node cannot start, because no volume suits one of its claims. A scheduler binds such a pod
-   * if its cache still has an earlier claim of that name (kubernetes pkg/scheduler/framework/plugins/volumebinding,
-   * PreFilter), and the kubelet then waits for the claim (pkg/kubelet/volumemanager/populator, getPVCExtractPV).
+   * Whether a pod that has a node cannot start, because one of its claims is missing, or no volume suits it. Its
+   * template may name the node. A scheduler also binds such a pod if its cache still has an earlier claim of that name
+   * (kubernetes pkg/scheduler/framework/plugins/volumebinding, PreFilter). The kubelet then waits for the claim
+   * (pkg/kubelet/volumemanager/populator, getPVCExtractPV).
    */
   lacksVolumeOnNode(pod: Pod): boolean {
     const keys = claimKeys(pod);
     if ((pod.spec.nodeName ?? "") === "" || pod.status?.phase !== "Pending" || keys.length === 0) return false;
     this.#known ??= knownToStore(this.#ledger);
     const { storage, cluster } = this.#known;
+    if (keys.some((key) => !storage.claims.has(key) && !isNamedAfter(pod, key))) return true;
     const claims = keys.map((key) => storage.claims.get(key));
     if (claims.some((one) => one === undefined || isDeleting(one)) || claims.every((one) => isBound(one!)))
       return false;
@@ -53,14 +55,18 @@ function obstacleOf(stored: Known, pod: Pod): Reason | null {
   const keys = claimKeys(pod);
   const claims = keys.map((key) => stored.storage.claims.get(key));
   const missing = keys.filter((_key, at) => claims[at] === undefined || isDeleting(claims[at]));
-  // A StatefulSet creates the claims of its templates, whose names end with that of the pod, and no others.
-  const isOfTemplate = (key: string) => key.endsWith(`-${pod.metadata.name}`);
-  if (controllerOf(pod)?.kind === "StatefulSet" && missing.length > 0 && missing.every(isOfTemplate)) return null;
+  const isOfSet = controllerOf(pod)?.kind === "StatefulSet";
+  if (isOfSet && missing.length > 0 && missing.every((key) => isNamedAfter(pod, key))) return null;
   const known = claims.some((one) => one !== undefined && !isBound(one))
     ? { ...stored, storage: withLateBinding(stored.storage) }
     : stored;
   if (nodes.some((node) => naiveRefusals(known, pod, node).length === 0)) return null;
   return lacksVolume(known.storage, pod, nodes) ? "noVolume" : "noNode";
+}
+
+/** Whether a claim's name ends with that of the pod. A StatefulSet or the operator creates such claims, and no others. */
+function isNamedAfter(pod: Pod, claim: string): boolean {
+  return claim.endsWith(`-${pod.metadata.name}`);
 }
 
 function lacksVolume(storage: Storage, pod: Pod, nodes: readonly Node[]): boolean {
