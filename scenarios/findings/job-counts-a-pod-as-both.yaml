@@ -7,7 +7,7 @@ reproducedOn: simulator
 severity: unsafe
 consequence: The Job can complete with fewer successes in its status than it needs, or delete a running pod as surplus.
 preconditions: A Job records a terminating pod as failed, and cannot remove its finalizer. The pod succeeds before the next sync.
-suites: [control-plane]
+suites: [control-plane, scheduler, network]
 properties:
   - workloads/batch/job-ends-for-its-reason
   - workloads/batch/job-status-is-true
@@ -16,7 +16,10 @@ properties:
   - workloads/batch/job-pods-stay-until-counted
   - workloads/batch/job-waits-for-backoff
   - workloads/batch/jobs-act-in-time
-scenario: scenarios/real/pod-succeeds-after-its-failure-was-recorded.yaml
+scenario: scenarios/control-plane/pod-succeeds-after-its-failure-was-recorded.yaml
 # getNewFinishedPods leaves out only those succeeded pods that uncountedTerminatedPods lists as succeeded. The status
-# later counts the pod once, as failed. The model leaves out the pods of both lists.
-edits: only-real
+# later counts the pod once, as failed.
+edits:
+  - file: models/controllers/job/pods.ts
+    find: "succeeded: fresh.filter(isPodSucceeded),"
+    replace: "succeeded: unlisted.filter(isPodSucceeded),"

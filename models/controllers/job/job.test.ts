@@ -486,6 +486,15 @@ describe("a Job with a ready pod", () => {
     expect(made.answer(null)).toMatchObject({ object: { status: { active: 1, ready: 0 } } });
   });
 
+  test("takes the pod for a success although the status lists it as failed", () => {
+    const [made, stored] = running();
+    const pod = pods(made)[0]!;
+    const uncountedTerminatedPods = { failed: [pod.metadata.uid!] };
+    made.show({ ...stored, status: { ...stored.status, uncountedTerminatedPods } } as Job);
+    made.show(inPhase(pod, "Succeeded", timeOf(made.wall)));
+    expect(made.sync(KEY)).toMatchObject({ object: { status: { conditions: [{ type: "SuccessCriteriaMet" }] } } });
+  });
+
   test("writes no status that differs only in empty fields", () => {
     const [made, stored] = running();
     made.show({ ...stored, status: { ...stored.status, uncountedTerminatedPods: {} } } as Job);

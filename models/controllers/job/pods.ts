@@ -62,13 +62,14 @@ export function newlyFinished(job: Job, pods: readonly Pod[], removed: readonly 
   const fresh = pods.filter((pod) => {
     const uid = uidOf(pod);
     if (!isTracked(pod) || removed.includes(uid)) return false;
-    // The pod may be in either list, because its phase may have changed since (kubernetes#125410).
-    if (uncounted.succeeded?.includes(uid) === true || uncounted.failed?.includes(uid) === true) return false;
+    if (uncounted.succeeded?.includes(uid) === true) return false;
     return !isIndexed(job) || indexOf(job, pod) !== null;
   });
+  const unlisted = fresh.filter((pod) => uncounted.failed?.includes(uidOf(pod)) !== true);
   return {
+    // A pod that was recorded as failed, and has succeeded since, is a success too (job-counts-a-pod-as-both).
     succeeded: fresh.filter(isPodSucceeded),
-    failed: fresh.filter((pod) => isPodFailed(pod, job)),
+    failed: unlisted.filter((pod) => isPodFailed(pod, job)),
   };
 }
 

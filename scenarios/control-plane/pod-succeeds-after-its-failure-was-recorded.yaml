@@ -1,7 +1,6 @@
 # The Job's second write, which would remove the pod's finalizer, is refused.
 title: A terminating pod succeeds after its Job has recorded it as failed
 suite: control-plane
-module: seatrial:real?suite=control-plane
 component: job
 
 system:
