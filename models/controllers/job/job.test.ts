@@ -495,6 +495,18 @@ describe("a Job with a ready pod", () => {
     expect(made.sync(KEY)).toMatchObject({ object: { status: { conditions: [{ type: "SuccessCriteriaMet" }] } } });
   });
 
+  test("deletes the pod again once an event of another terminating pod has met its expectations", () => {
+    const [made, stored] = running();
+    const pod = withMeta(pods(made)[0]!, { finalizers: [] });
+    made.api.edit<Job>("jobs", KEY, () => ({ ...stored, spec: { ...stored.spec, parallelism: 0 } }));
+    made.deliver("jobs");
+    made.show(pod);
+    made.run(KEY);
+    made.deliver("jobs");
+    made.show(withMeta(pod, { name: "other", uid: "other", deletionTimestamp: timeOf(made.wall) }));
+    expect(made.sync(KEY)).toMatchObject({ verb: "delete", name: pod.metadata.name });
+  });
+
   test("writes no status that differs only in empty fields", () => {
     const [made, stored] = running();
     made.show({ ...stored, status: { ...stored.status, uncountedTerminatedPods: {} } } as Job);

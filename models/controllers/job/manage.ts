@@ -4,8 +4,8 @@
 import type { Micros } from "../../kernel/index.ts";
 import type { ApiResponse } from "../../machinery/api.ts";
 import {
+  anyDeletionObserved,
   creationObserved,
-  deletionObserved,
   expectCreations,
   expectDeletions,
   lowerCreations,
@@ -138,7 +138,7 @@ function afterPod(turn: JobTurn, task: Task<"delete">, response: ApiResponse | n
 
 function forgetDeletion(turn: JobTurn, { sight, ending }: Task<"delete">, pod: Pod): void {
   if (ending) return;
-  const expectations = deletionObserved(turn.state.expectations, keyOf(sight.job), keyOf(pod));
+  const expectations = anyDeletionObserved(turn.state.expectations, keyOf(sight.job), keyOf(pod));
   turn.state = { ...turn.state, expectations };
 }
 

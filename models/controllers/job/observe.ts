@@ -4,7 +4,7 @@
  */
 import { mapDelete, mapGet, mapSet } from "../../kernel/index.ts";
 import { withoutWrites } from "../../machinery/client/consistency.ts";
-import { creationObserved, deletionObserved } from "../../machinery/client/expectations.ts";
+import { anyDeletionObserved, creationObserved } from "../../machinery/client/expectations.ts";
 import type { InformerEvent } from "../../machinery/client/types.ts";
 import { deepEqual } from "../../machinery/equality.ts";
 import type { Job, OwnerReference, Pod } from "../../machinery/kinds/index.ts";
@@ -142,7 +142,8 @@ function podDeleted(turn: JobTurn, pod: Pod, final: boolean): void {
     if (tracked && controller.kind === "Job") enqueueOrphan(turn, pod);
     return;
   }
-  const expectations = deletionObserved(turn.state.expectations, keyOf(job), keyOf(pod));
+  // Every event of a terminating pod counts as an expected deletion, so a surplus pod may be deleted twice.
+  const expectations = anyDeletionObserved(turn.state.expectations, keyOf(job), keyOf(pod));
   turn.state = { ...turn.state, expectations };
   if (final || !isTracked(pod)) removalSeen(turn, job, uidOf(pod));
   enqueueBatched(turn, job);
