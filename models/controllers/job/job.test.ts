@@ -537,3 +537,13 @@ test.each([
   settle(made);
   expect(live(made)).toHaveLength(created);
 });
+
+test("a Job that replaces a finished one during a relist inherits no backoff", () => {
+  const made = harness({ backoffLimit: 0 });
+  end(made, pods(made)[0]!, "Failed");
+  settle(made);
+  made.api.call(deleteRequest("jobs", "default", "work"));
+  made.api.put(job());
+  settle(made);
+  expect(live(made)).toHaveLength(1);
+});
