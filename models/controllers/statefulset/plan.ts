@@ -231,9 +231,12 @@ function updateSeveral(planner: Planner, replicas: readonly Pod[], maxUnavailabl
   }
 }
 
-/** Plans the deletion of an outdated pod for a rolling update, unless this same sync is creating the pod. */
+/**
+ * Plans the deletion of an outdated pod for a rolling update. A Parallel set also deletes a missing pod to which this
+ * sync has given the current revision, even if it has not created that pod (statefulset-recreates-an-outdated-pod).
+ */
 function deleteForUpdate({ actions }: Planner, pod: Pod): void {
-  if (!isNew(pod)) actions.push({ kind: "deletePod", pod, why: "update" });
+  actions.push({ kind: "deletePod", pod, why: "update" });
 }
 
 function isOutdated({ update: next }: Sight, pod: Pod): boolean {

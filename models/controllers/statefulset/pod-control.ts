@@ -43,10 +43,11 @@ export function effectOf(turn: StatefulSetTurn, set: StatefulSet, action: Action
     case "updatePod":
       return { kind: "request", request: updateRequest(pod) };
     case "deletePod": {
-      const { namespace = "", name, uid = "" } = pod.metadata;
+      const { namespace = "", name, uid } = pod.metadata;
       // The real controller deletes by name alone. Pods of a set get their names again, and a new leader may have an
       // older cache.
-      return { kind: "request", request: deleteRequest("pods", namespace, name, { preconditions: { uid } }) };
+      const options = uid === undefined ? {} : { preconditions: { uid } };
+      return { kind: "request", request: deleteRequest("pods", namespace, name, options) };
     }
     default:
       return unreachable(action);

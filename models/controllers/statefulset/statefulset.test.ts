@@ -206,6 +206,19 @@ describe("updates", () => {
     expect(pod(harness, "db-0").spec.containers[0]!.image).toBe("image:2");
   });
 
+  test("of a Parallel set without rollingUpdate delete the outdated pod that the same sync has created", () => {
+    const updateStrategy = { type: "RollingUpdate" } as const;
+    const harness = createHarness({ replicas: 1, podManagementPolicy: "Parallel", updateStrategy });
+    settle(harness);
+    harness.api.remove("pods", "default/db-0");
+    change(harness, { template: template("db", "image:2") });
+    harness.deliver();
+    harness.requests.length = 0;
+    harness.run(KEY);
+    const ofPods = harness.requests.filter(({ resource }) => resource === "pods");
+    expect(ofPods.map(({ verb }) => verb)).toEqual(["create", "delete"]);
+  });
+
   test("wait until pods are deleted, if the strategy is OnDelete", () => {
     const harness = createHarness({ replicas: 2, updateStrategy: { type: "OnDelete" } });
     settle(harness);
