@@ -289,6 +289,19 @@ describe("revisions", () => {
     ).toEqual([2, 3]);
   });
 
+  test("a terminating orphan is adopted, and one that appears meanwhile is used without an adoption", () => {
+    const harness = createHarness({ replicas: 0 });
+    harness.settle();
+    const orphan = withMeta(revisionsOf(harness)[0]!, { ownerReferences: [] });
+    change(harness, { template: template("db", "image:2") });
+    harness.deliver();
+    harness.show(withMeta(orphan, { deletionTimestamp: timeOf(harness.wall) }));
+    expect(harness.sync(KEY)).toMatchObject({ verb: "get" });
+    expect(harness.answer(objectResponse(current(harness)))).toMatchObject({ verb: "patch" });
+    harness.show({ ...withMeta(orphan, { name: "late", uid: "late" }), revision: 7 } as typeof orphan);
+    expect(harness.answer(objectResponse(orphan))).toMatchObject({ verb: "create", object: { revision: 8 } });
+  });
+
   test("only as many unused revisions stay as the limit allows", () => {
     const harness = createHarness({ replicas: 1, revisionHistoryLimit: 1 });
     for (const number of [1, 2, 3, 4]) {

@@ -42,9 +42,10 @@ export function sync(turn: StatefulSetTurn, key: string): StatefulSetOutcome {
   }
   const set = turn.view<StatefulSet>("statefulsets").byKey(key);
   if (set === null) return DONE;
-  const orphans = ownOrOrphans<ControllerRevision>(turn, "controllerrevisions", set).filter(
-    (revision) => controllerOf(revision) === null,
-  );
+  const orphans = revisionsOf(turn, set)
+    .filter((revision) => controllerOf(revision) === null)
+    // Unlike a pod, a revision is adopted even if it is being deleted (adoptOrphanRevisions).
+    .map((revision) => withoutMeta(revision, "deletionTimestamp"));
   // Only the live read tells adoptOrphanRevisions that the set is being deleted. The sync then fails
   // (deleted-statefulset-retries-an-adoption).
   const adopter = withoutMeta(set, "deletionTimestamp");
@@ -66,7 +67,7 @@ export function answered(
       const claim = claimAnswered(task.set, task.claim, response);
       wroteClaimed(turn, task.set, response);
       if (claim.owned.length > task.claim.owned.length) turn.note(note.adopted);
-      return claimPods(turn, task.set, task.adopted, claim);
+      return claimPods(turn, task.set, claim);
     }
     case "revision":
       return revisionAnswered(turn, task, response);
@@ -88,36 +89,22 @@ function claimRevisions(turn: StatefulSetTurn, set: StatefulSet, claim: Claim<Co
   if (request !== null) return { kind: "call", request, task: { kind: "claimRevisions", set, claim } };
   if (claim.error !== "") return retry(claim.error);
   const pods = ownOrOrphans<Pod>(turn, "pods", set).filter((pod) => isMember(set, pod));
-  return claimPods(turn, set, claim.owned, claimOf(set, selectorOf(set.spec.selector), pods));
+  return claimPods(turn, set, claimOf(set, selectorOf(set.spec.selector), pods));
 }
 
-/** @param adopted the revisions that this sync has adopted */
-function claimPods(
-  turn: StatefulSetTurn,
-  set: StatefulSet,
-  adopted: readonly ControllerRevision[],
-  claim: Claim<Pod>,
-): StatefulSetOutcome {
+function claimPods(turn: StatefulSetTurn, set: StatefulSet, claim: Claim<Pod>): StatefulSetOutcome {
   const request = claimRequest(set, claim);
-  if (request !== null) return { kind: "call", request, task: { kind: "claimPods", set, adopted, claim } };
+  if (request !== null) return { kind: "call", request, task: { kind: "claimPods", set, claim } };
   if (claim.error !== "") return retry(claim.error);
-  return findRevision(turn, set, claim.owned, revisionsOf(turn, set, adopted), set.status?.collisionCount ?? 0);
+  // The cache may have changed while the pods were claimed (UpdateStatefulSet).
+  return findRevision(turn, set, claim.owned, sortRevisions(revisionsOf(turn, set)), set.status?.collisionCount ?? 0);
 }
 
-/** Reads the revisions from the cache, which may have changed while the pods were claimed (UpdateStatefulSet). */
-function revisionsOf(
-  turn: StatefulSetTurn,
-  set: StatefulSet,
-  adopted: readonly ControllerRevision[],
-): readonly ControllerRevision[] {
+/** Returns the cached revisions that a set selects: its own, and all orphans, adopted or not (ListControllerRevisions). */
+function revisionsOf(turn: StatefulSetTurn, set: StatefulSet): readonly ControllerRevision[] {
   const selector = selectorOf(set.spec.selector);
-  const revisions = ownOrOrphans<ControllerRevision>(turn, "controllerrevisions", set)
-    .filter(({ metadata }) => matchesLabels(selector, metadata.labels))
-    // The cache may not show an adoption yet.
-    .flatMap((one) =>
-      controllerOf(one) !== null ? one : adopted.filter(({ metadata }) => metadata.uid === one.metadata.uid),
-    );
-  return sortRevisions(revisions);
+  const revisions = ownOrOrphans<ControllerRevision>(turn, "controllerrevisions", set);
+  return revisions.filter(({ metadata }) => matchesLabels(selector, metadata.labels));
 }
 
 // ---- Revisions

@@ -51,12 +51,7 @@ export type CountedSight = Sight & { readonly countedAt: Micros };
 
 export type StatefulSetTask =
   | { readonly kind: "claimRevisions"; readonly set: StatefulSet; readonly claim: Claim<ControllerRevision> }
-  | {
-      readonly kind: "claimPods";
-      readonly set: StatefulSet;
-      readonly adopted: readonly ControllerRevision[];
-      readonly claim: Claim<Pod>;
-    }
+  | { readonly kind: "claimPods"; readonly set: StatefulSet; readonly claim: Claim<Pod> }
   | {
       /** The update revision is being created or renumbered, or an existing one of its name is being read. */
       readonly kind: "revision";

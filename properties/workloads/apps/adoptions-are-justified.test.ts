@@ -51,3 +51,13 @@ test.each([
   const patch = { metadata: { ...release.metadata, uid: revision.metadata.uid } };
   expect(new SyncStory(adoptionsAreJustified, web(kind), [revision]).patches(revision, patch).violated).toBe(violated);
 });
+
+test.each([
+  ["StatefulSet", null],
+  ["DaemonSet", "adopts v1, which is being deleted"],
+])("only a StatefulSet adopts a revision that is being deleted: %s", (kind, violated) => {
+  const orphan = withMeta(webRevision(kind, 1), { ownerReferences: [], deletionTimestamp: "2026-01-01T00:00:00Z" });
+  const patch = { metadata: { uid: orphan.metadata.uid, ownerReferences: [{}] } };
+  const sync = new SyncStory(adoptionsAreJustified, web(kind), [orphan]);
+  expect(sync.gets(web(kind)).patches(orphan, patch).violated).toBe(violated);
+});

@@ -73,16 +73,16 @@ function checkRequest(sync: Sync<Owner>, request: ApiRequest, { view }: Moment):
   if (isDeleting(owner)) return `${does}, but the owner is being deleted`;
   const isSelected = selects(owner.spec.selector, object.metadata.labels);
   const controller = controllerOf(object);
+  // A StatefulSet releases no revision, and also adopts terminating ones (stateful_set.go, adoptOrphanRevisions).
+  const isOfStatefulHistory = owner.kind === "StatefulSet" && request.resource === REVISIONS;
   if (isRelease) {
     if (controller?.uid !== uidOf(owner)) return `${does}, which it does not control`;
-    // stateful_set.go, adoptOrphanRevisions
-    if (owner.kind === "StatefulSet" && request.resource === REVISIONS)
-      return `${does}, but it must keep its revisions`;
+    if (isOfStatefulHistory) return `${does}, but it must keep its revisions`;
     return isSelected ? `${does}, which its selector matches` : null;
   }
   if (controller !== undefined) return `${does}, which belongs to ${controller.kind} ${controller.name}`;
   if (!isSelected || request.namespace !== owner.metadata.namespace) return `${does}, which it does not select`;
-  if (isDeleting(object)) return `${does}, which is being deleted`;
+  if (isDeleting(object) && !isOfStatefulHistory) return `${does}, which is being deleted`;
   const isConfirmed = exchanges.some(({ request, response }) => request.verb === "get" && confirms(response, owner));
   return isConfirmed ? null : `${does}, but the API has not confirmed that the owner still exists`;
 }

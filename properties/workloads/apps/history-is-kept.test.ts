@@ -145,6 +145,16 @@ test.each(["StatefulSet", "DaemonSet"])("a %s counts the revision that it has ju
   expect(createdAfterAdopting(2, 1)).toMatch("v2 has its template already");
 });
 
+test("a StatefulSet counts an orphaned revision that it has not adopted", () => {
+  const [adopted, orphan] = [webRevision("StatefulSet", 1), { ...webRevision("StatefulSet", 3), revision: 3 }];
+  const orphans = [adopted, orphan].map((one) => withMeta(one, { ownerReferences: [] }));
+  const story = () => new SyncStory(historyIsKept, web("StatefulSet"), orphans);
+  const numbered = (revision: number) => ({ ...webRevision("StatefulSet", 2), revision });
+  expect(story().creates(numbered(4)).violated).toBeNull();
+  expect(story().patches(adopted, {}).creates(numbered(4)).violated).toBeNull();
+  expect(story().patches(adopted, {}).creates(numbered(2)).violated).toMatch("revision: expected 4, got 2");
+});
+
 test("a DaemonSet may renumber the cached copy of a revision that it has just adopted, but may not orphan its own", () => {
   const owned = withMeta({ ...webRevision("DaemonSet", 2), revision: 1 }, { resourceVersion: "8" });
   const orphan = withMeta(owned, { ownerReferences: [], resourceVersion: "7" });

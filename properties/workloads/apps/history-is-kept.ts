@@ -178,11 +178,14 @@ function ofRevisions(sync: Sync<Versioned>, request: ApiRequest, { view }: Momen
   const revisions = revisionsIn(sync);
   const name = deletedBy(request, REVISIONS);
   if (claimsRevisions(sync)) {
-    // Such a sync may read its revisions again after the adoptions.
-    const reasons = sync.moments.map((read) => {
-      const members = membersIn<ControllerRevision>(sync, REVISIONS, read.view);
-      return name === null ? wrongRevision(sync.owner, members, request) : whyKept(sync, members, name, view);
-    });
+    // A DaemonSet may read its revisions again after the adoptions.
+    const reads =
+      sync.owner.kind === "StatefulSet"
+        ? [revisions]
+        : sync.moments.map((read) => membersIn<ControllerRevision>(sync, REVISIONS, read.view));
+    const reasons = reads.map((read) =>
+      name === null ? wrongRevision(sync.owner, read, request) : whyKept(sync, read, name, view),
+    );
     return reasons.includes(null) ? null : reasons[0]!;
   }
   if (name !== null) {

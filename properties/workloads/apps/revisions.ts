@@ -38,11 +38,16 @@ export function updateRevisionOf(owner: Versioned, revisions: readonly Controlle
 
 /**
  * Returns the ControllerRevisions that a sync has read from its cache. A DaemonSet reads them at once, and a StatefulSet
- * after its adoptions and releases, which are its only patches (stateful_set_control.go, UpdateStatefulSet).
+ * after its adoptions and releases, which are its only patches (stateful_set_control.go, UpdateStatefulSet). A
+ * StatefulSet also uses the orphans that it selects, whether or not it has adopted them (ListControllerRevisions).
  */
 export function revisionsIn({ owner, moments, exchanges }: Sync<Versioned>): ControllerRevision[] {
-  const lastPatch = owner.kind === "StatefulSet" ? exchanges.findLastIndex((one) => one.request.verb === "patch") : -1;
-  return moments[lastPatch + 1]!.view.membersOf(REVISIONS, owner);
+  if (owner.kind === "DaemonSet") return moments[0]!.view.membersOf(REVISIONS, owner);
+  const { view } = moments[exchanges.findLastIndex((one) => one.request.verb === "patch") + 1]!;
+  return [
+    ...view.membersOf<ControllerRevision>(REVISIONS, owner),
+    ...view.orphansFor<ControllerRevision>(REVISIONS, owner),
+  ];
 }
 
 /**
