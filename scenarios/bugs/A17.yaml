@@ -6,5 +6,5 @@ violates: [workloads/apps/deployment-changes-are-justified]
 faults: none
 edits:
   - file: models/controllers/deployment/decide.ts
-    find: 'if (oldPodsRun(turn, newSet, old)) {'
-    replace: 'if (oldPodsRun(turn, newSet, old) && actualCount(old) > 0) {'
+    find: 'if (oldPodsRun(work, newSet, old)) {'
+    replace: 'if (oldPodsRun(work, newSet, old) && actualCount(old) > 0) {'

@@ -103,7 +103,7 @@ export function recreate(turn: DeploymentTurn, work: Work): Work {
     const down = active.map(({ metadata }) => scaleStep({ name: metadata.name, size: 0 }));
     return then(work, ...down, { kind: "rolloutStatus" });
   }
-  if (oldPodsRun(turn, newSet, old)) {
+  if (oldPodsRun(work, newSet, old)) {
     turn.note(note.recreateWaits);
     return then(work, { kind: "rolloutStatus" });
   }
@@ -115,12 +115,14 @@ export function recreate(turn: DeploymentTurn, work: Work): Work {
 }
 
 /** Whether pods of old sets still run, even if they are being deleted (recreate.go, oldPodsRunning). */
-function oldPodsRun(turn: DeploymentTurn, newSet: ReplicaSet | null, old: readonly ReplicaSet[]): boolean {
-  if (actualCount(old) > 0) return true;
-  const pods = turn.view<Pod>("pods");
-  return old
-    .filter(({ metadata }) => metadata.uid !== newSet?.metadata.uid)
-    .some(({ metadata }) => pods.byIndex("byController", metadata.uid ?? "").some((pod) => !isPodTerminal(pod)));
+function oldPodsRun({ running }: Work, newSet: ReplicaSet | null, old: readonly ReplicaSet[]): boolean {
+  return actualCount(old) > 0 || oldSets(running, newSet).length > 0;
+}
+
+/** Returns the ReplicaSets whose cached pods have not all ended (deployment_controller.go, getPodMapForDeployment). */
+export function setsWithPods(turn: DeploymentTurn, sets: readonly ReplicaSet[]): readonly ReplicaSet[] {
+  const podsOf = ({ metadata }: ReplicaSet) => turn.view<Pod>("pods").byIndex("byController", metadata.uid ?? "");
+  return sets.filter((set) => podsOf(set).some((pod) => !isPodTerminal(pod)));
 }
 
 export function cleanupIfComplete({ deployment }: Work): readonly DeploymentStep[] {

@@ -354,6 +354,19 @@ describe("recreate", () => {
     harness.settle();
     expect(size(harness, "image:2")).toBe(2);
   });
+
+  test("reads the old pods before it records that it was resumed", () => {
+    const harness = createHarness({ replicas: 0, strategy: { type: "Recreate" } });
+    rollOut(harness);
+    const pod = harness.api.put(podOf(setOf(harness, "image:1"), "a"));
+    change(harness, { paused: true, template: template("web", "image:2") });
+    harness.settle();
+    change(harness, { paused: false });
+    harness.deliver();
+    const resumption = harness.sync(KEY);
+    harness.hide(pod);
+    expect(harness.answer(harness.api.call(resumption as never))).not.toMatchObject({ verb: "create" });
+  });
 });
 
 describe("paused", () => {

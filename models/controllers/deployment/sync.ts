@@ -9,7 +9,9 @@ import { errorOf, retry } from "../shared/answers.ts";
 import { type Claim, claimAnswered, claimOf, claimRequest } from "../shared/claim.ts";
 import { ownOrOrphans } from "../shared/owners.ts";
 import { answerStep } from "./answers.ts";
+import { setsWithPods } from "./decide.ts";
 import { note } from "./notes.ts";
+import { isRollingUpdate } from "./replicas.ts";
 import { beginStep } from "./steps.ts";
 import type { DeploymentOutcome, DeploymentTask, DeploymentTurn, Work } from "./types.ts";
 
@@ -29,7 +31,8 @@ function claimNext(turn: DeploymentTurn, deployment: Deployment, claim: Claim<Re
   if (request !== null) return { kind: "call", request, task: { kind: "claim", deployment, claim } };
   if (claim.error !== "") return retry(claim.error);
   const sets = claim.owned.toSorted(compareByCreation);
-  return proceed(turn, { deployment, sets, scaled: [], steps: firstSteps(turn, deployment) });
+  const running = isRollingUpdate(deployment) ? [] : setsWithPods(turn, sets);
+  return proceed(turn, { deployment, sets, scaled: [], running, steps: firstSteps(turn, deployment) });
 }
 
 /**

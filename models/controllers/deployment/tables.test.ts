@@ -132,7 +132,13 @@ describe("scale", () => {
       ];
     });
     const turn = { note: () => undefined } as unknown as Parameters<typeof decide>[0];
-    const { steps } = decide(turn, { deployment: paused, sets: sets as readonly ReplicaSet[], scaled: [], steps: [] });
+    const { steps } = decide(turn, {
+      deployment: paused,
+      sets: sets as readonly ReplicaSet[],
+      scaled: [],
+      running: [],
+      steps: [],
+    });
     const found = sizes.map((size, age) => {
       const step = steps.find((one) => one.kind === "scale" && one.name === `foo-${age}`);
       return step?.kind === "scale" ? step.size : size;

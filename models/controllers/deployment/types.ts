@@ -42,6 +42,8 @@ export interface Work {
    * `sets`, because upstream's scaleReplicaSet works on a copy (deployment/sync.go).
    */
   readonly scaled: readonly ReplicaSet[];
+  /** With the strategy Recreate: the ReplicaSets that had unfinished pods before the sync's first update. */
+  readonly running: readonly ReplicaSet[];
   /** The steps that are left, the next one first. */
   readonly steps: readonly DeploymentStep[];
 }
