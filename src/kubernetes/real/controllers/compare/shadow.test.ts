@@ -54,6 +54,22 @@ function compare(ofModel: Loose[], ofReal: Loose[], responses: Loose[] = ofReal.
   return shadow.ended("default/web");
 }
 
+test("a short delay excuses a difference only if the sync itself has asked for it", () => {
+  const kindIf = (waits: "sync" | "observe") => {
+    const wait = (turn: Loose) => {
+      turn.enqueueAfter("default/web", 0);
+      return DONE;
+    };
+    const shadow = shadowOf({ informers: [{ resource: "pods" }], sync: () => DONE, observe: () => {}, [waits]: wait });
+    shadow.began("default/web");
+    shadow.see({ now: 0, wall: 0 }, [], [{ resource: "pods" } as Loose]);
+    shadow.requested("default/web", "0", create("a"));
+    shadow.answered("0", OK as Loose);
+    return shadow.ended("default/web").kind;
+  };
+  expect([kindIf("sync"), kindIf("observe")]).toEqual(["skipped", "different"]);
+});
+
 test("the order of parallel writes is no difference", () => {
   expect(compare([create("a"), create("b")], [create("b"), create("a")])).toEqual({ kind: "same" });
 });

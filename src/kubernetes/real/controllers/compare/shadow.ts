@@ -87,7 +87,7 @@ export class Shadow implements ControllerTurn {
   /** The keys for which the model remembers other writes than the real controller has made. */
   readonly #parted = new Set<string>();
   /** The keys of the syncs in which the model waits for a time that the real controller's clock may have passed. */
-  readonly #atDeadline = new Set<string>();
+  #atDeadline = new Set<string>();
   /** The ids of the unanswered patches from other queues. */
   readonly #otherPatches = new Set<string>();
 
@@ -114,8 +114,11 @@ export class Shadow implements ControllerTurn {
   see({ now, wall }: ClockReading, informers: readonly Informer[], events: readonly InformerEvent[]): void {
     Object.assign(this, { now, wall });
     this.#informers = informers;
+    const atDeadline = new Set(this.#atDeadline);
     for (const event of events)
       if (this.#model.informers.some(({ resource }) => resource === event.resource)) this.#model.observe(this, event);
+    // An event handler may also queue a key after a short delay, which is no deadline of a sync.
+    this.#atDeadline = atDeadline;
   }
 
   began(key: string): void {
