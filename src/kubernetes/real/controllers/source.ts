@@ -220,6 +220,11 @@ const FIXES: RealSource["fixes"] = {
       "if podutil.IsPodReady(pod) && staysReady(err) { atomic.AddInt32(&deletedReady, -1) }",
     ),
     after(JOB, "failDelete(pod, err)", "if staysReady(err) { return }"),
+    after(
+      JOB,
+      'failDelete(pod, fmt.Errorf("removing completion finalizer: %w", err))',
+      "if podutil.IsPodReady(pod) && isNoLongerReady(err) { atomic.AddInt32(&deletedReady, 1) }",
+    ),
   ],
   "kubernetes-26120": [
     replacing(
