@@ -39,6 +39,19 @@ test("violated by a wait that does not double", () => {
   expect(crashes([0, 10 * S, 10 * S])).toMatch(/^restart 3 /);
 });
 
+test("a backoff expires earlier if the clock was set back before the last restart", () => {
+  const afterJump = (jumpUs: number) => {
+    const run = new ClusterHarness(crashLoopsBackOff).step("runtime-1", { config: { runtime: "containerd" } });
+    const made = (attempt: number, now: number) =>
+      containerOf("a", { attempt, createdAt: now + jumpUs, startedAt: now + jumpUs, startedNow: now });
+    runs(run, "runtime-1", containerOf("a", { state: "exited", finishedAt: 10 * S }), made(1, 10 * S));
+    const dead = { ...made(1, 10 * S), state: "exited", finishedAt: 608 * S } as const;
+    return runs(run, "runtime-1", dead, made(2, dead.finishedAt - jumpUs)).violated;
+  };
+  expect(afterJump(-3 * S)).toBeNull();
+  expect(afterJump(0)).toMatch(/^restart 2 /);
+});
+
 test("a new image has a backoff of its own", () => {
   const run = new ClusterHarness(crashLoopsBackOff).step("runtime-1", { config: { runtime: "containerd" } });
   for (const [attempt, hash] of [

@@ -44,7 +44,7 @@ export const crashLoopsBackOff: ClusterProperty = {
         // Failed restarts count for the kubelet too, so a first wait above the limit may be over.
         const waitUs = backoffUs(count - 1, config.backoffUs, config.backoffMaxUs);
         const dueAt = before.finishedAt + Math.min(waitUs, config.backoffMaxUs);
-        counts.set(key, { id: container.id, count, dueAt });
+        counts.set(key, { id: container.id, count, dueAt: dueAt + Math.min(0, jumpUs(before, container)) });
         const waitedUs = container.createdAt - before.finishedAt;
         // A negative wait means that the calendar clock was set back.
         if (waitedUs < 0 || container.createdAt >= dueAt) return;
@@ -67,7 +67,7 @@ export const crashLoopsBackOff: ClusterProperty = {
 interface Restart {
   readonly id: string;
   readonly count: number;
-  /** When the backoff before this restart ended. */
+  /** When the backoff before this restart ended. If the wall clock was set back, the earlier of its two readings. */
   readonly dueAt: number;
 }
 
@@ -81,6 +81,10 @@ function mayBeForgotten(
   now: RuntimeContainer,
   config: KubeletConfig,
 ): boolean {
-  const hasJumped = before.startedAt - before.startedNow !== now.startedAt - now.startedNow;
-  return hasJumped || before.finishedAt - last.dueAt > 2 * config.backoffMaxUs;
+  return jumpUs(before, now) !== 0 || before.finishedAt - last.dueAt > 2 * config.backoffMaxUs;
+}
+
+/** How far the wall clock has jumped between the starts of two containers. */
+function jumpUs(before: RuntimeContainer, now: RuntimeContainer): number {
+  return now.startedAt - now.startedNow - (before.startedAt - before.startedNow);
 }
