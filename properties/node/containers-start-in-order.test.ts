@@ -7,6 +7,7 @@ const create = (run: KubeletHarness, container: string) =>
   run.ask("createContainer", { container, sandboxId: "Pod-web-0" }).violated;
 const withInit = (more: Loose = {}) =>
   new KubeletHarness(containersStartInOrder, { initContainers: [spec("init", more)] });
+const withSidecar = () => withInit({ restartPolicy: "Always", startupProbe: {} }).runs(real("init"));
 
 test("a main container waits for the success of an init container, which runs once", () => {
   expect(create(withInit().runs(exited("init", 0)), "main")).toBeNull();
@@ -18,11 +19,15 @@ test("a main container waits for the success of an init container, which runs on
 });
 
 test("a main container waits for the startup probe of a sidecar", () => {
-  const sidecar = () => withInit({ restartPolicy: "Always", startupProbe: {} }).runs(real("init"));
+  const sidecar = () => withSidecar().ask("runPodSandbox", {}).answer({ kind: "sandbox", sandboxId: "Pod-web-0" });
   expect(create(sidecar().probed("init", "startup", true), "main")).toBeNull();
   expect(create(sidecar().probed("init", "startup", false), "main")).toMatch(
     /before init has passed its startup probe/,
   );
+});
+
+test("an earlier kubelet may have probed a sidecar in its sandbox, whatever time of creation that shows", () => {
+  expect(create(withSidecar(), "main")).toBeNull();
 });
 
 test("a postStart hook begins when its container has started", () => {

@@ -21,20 +21,24 @@ export const containersStartInOrder: ClusterProperty = {
     'kubernetes concepts, Init Containers: "Each init container must complete successfully before the next one starts"; Sidecar Containers; pkg/kubelet/kuberuntime/kuberuntime_container.go, computeInitContainerActions',
   monitor: (context) =>
     watchKubelets(context, (kubelet) => {
-      /** The sidecars that have passed a startup probe, each identified by its sandbox and its name. */
-      const started = new Set<string>();
+      /**
+       * For each sandbox that this kubelet has made, the names of the containers that have passed a startup probe. In
+       * other sandboxes, an earlier kubelet may have probed them.
+       */
+      const started = new Map<string, Set<string>>();
       return {
         asks(worker, request) {
           if (request.kind !== "createContainer") return;
-          const wrong = whyNot(kubelet, worker, request.container, request.sandboxId, started);
+          const wrong = whyNot(kubelet, worker, request.container, request.sandboxId, started.get(request.sandboxId));
           if (wrong !== null) kubelet.violate(`creates ${containerText(worker, request.container)} ${wrong}`, worker);
         },
         ended(request, outcome) {
+          if (outcome.kind === "sandbox") started.set(outcome.sandboxId, new Set());
           if (request.kind === "startContainer" && outcome.kind === "done")
             checkPostStart(kubelet, request.podUid, request.containerId);
           if (request.kind !== "probe" || request.probe !== "startup") return;
           const real = kubelet.real(request.podUid, request.containerId);
-          if (outcome.kind === "probed" && outcome.success) started.add(`${real?.sandboxId} ${real?.container}`);
+          if (real && outcome.kind === "probed" && outcome.success) started.get(real.sandboxId)?.add(real.container);
         },
       };
     }),
@@ -61,7 +65,7 @@ function whyNot(
   worker: PodWorker,
   name: string,
   sandboxId: string,
-  started: ReadonlySet<string>,
+  started: ReadonlySet<string> | undefined,
 ): string | null {
   if (worker.calls.length > 1) return "while another call or hook of its pod is in progress";
   const { spec } = worker.pod;
@@ -84,12 +88,8 @@ function whyNot(
     if (real === undefined) return `before ${init.name} has run`;
     if (!isSidecar(init)) {
       if (real.state !== "exited" || real.exitCode !== 0) return `before ${init.name} has succeeded`;
-    } else if (init.startupProbe !== undefined && !started.has(`${sandboxId} ${init.name}`)) {
-      // An earlier kubelet may have probed it.
-      const sandbox = snapshot.sandboxes.find(({ id }) => id === sandboxId);
-      const isOwn = !kubelet.hasJumped && (sandbox?.createdAt ?? -Infinity) >= kubelet.state.bootedWall;
-      if (isOwn) return `before ${init.name} has passed its startup probe`;
-    }
+    } else if (init.startupProbe !== undefined && started?.has(init.name) === false && !kubelet.hasJumped)
+      return `before ${init.name} has passed its startup probe`;
   }
   return null;
 }
