@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { Loose } from "../cluster/testing.ts";
-import { KubeletHarness, real, S, spec } from "./kubelet/testing.ts";
+import { exited, KubeletHarness, real, S, spec } from "./kubelet/testing.ts";
 import { stopsKeepToTheGracePeriod } from "./stops-keep-to-the-grace-period.ts";
 
 const deleted = (podSpec: Loose, ...names: string[]) =>
@@ -46,6 +46,18 @@ test("a container that has survived the stop for its postStart hook gets the gra
   };
   expect(stop(survivor(), "main", 4)).toBeNull();
   expect(stop(survivor(), "main", 40)).toMatch("grace period in seconds: expected 30, got 40");
+});
+
+test("a sidecar that has failed its probe gets the pod's grace period if a failed init container ends the pod", () => {
+  const livenessProbe = { failureThreshold: 1, terminationGracePeriodSeconds: 4 };
+  const beside = (restartPolicy: string) => {
+    const initContainers = [spec("side", { restartPolicy: "Always", livenessProbe }), spec("init", { restartPolicy })];
+    const run = new KubeletHarness(stopsKeepToTheGracePeriod, { restartPolicy: "Always", initContainers });
+    run.step({ runtime: { ...run.state.runtime, restartUnit: "container" } });
+    return run.runs(real("side"), exited("init", 1)).probed("side", "liveness", false);
+  };
+  expect(stop(beside("Never"), "side", 30)).toBeNull();
+  expect(stop(beside("OnFailure"), "side", 30)).toMatch("grace period in seconds: expected 4, got 30");
 });
 
 test("a preStop hook may take the whole grace period", () => {

@@ -171,7 +171,10 @@ function containerGrace(kubelet: KubeletView, worker: PodWorker, spec: Container
   const seconds =
     why === "liveness" || why === "startup" ? probeOf(spec, why)?.terminationGracePeriodSeconds : undefined;
   if (seconds === undefined) return graceFrom(kubelet.now, [specifiedUs(pod)], why === null);
-  const restarts = pod.spec.containers.every((one) => (one.restartPolicy ?? pod.spec.restartPolicy) === "Always");
+  const policyOf = (one: Container) => one.restartPolicy ?? pod.spec.restartPolicy;
+  const { containers, initContainers = [] } = pod.spec;
+  const restarts =
+    containers.every((one) => policyOf(one) === "Always") && initContainers.every((one) => policyOf(one) !== "Never");
   const isAlone =
     restarts && kubelet.state.runtime.restartUnit === "container" && currentSandbox(snapshot) !== undefined;
   return graceFrom(kubelet.now, [seconds * SECOND_US, ...(isAlone ? [] : [specifiedUs(pod)])], false);
