@@ -217,8 +217,8 @@ export function callTimedOut(turn: KubeletTurn, id: RequestId): void {
     return;
   }
   turn.note(note.callTimedOut);
-  // Something may run now, so the next sync waits for news from the runtime (pod_workers.go, GetNewerThan).
-  if (startsSomething(call)) {
+  // Something new may exist or run now, so the next sync waits for news from the runtime (pod_workers.go, GetNewerThan).
+  if (startsSomething(call) || call.what === "createContainer") {
     forgetView(turn, turn.state.runtime.incarnation);
     relist(turn);
   }

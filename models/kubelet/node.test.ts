@@ -715,8 +715,8 @@ describe("probes", () => {
   });
 });
 
-test("a start that times out may have succeeded, so the kubelet lists what runs before it tries again", () => {
-  const node = new TestNode({ startUs: 4_000_000 }, { runtimeRequestTimeoutUs: 3_000_000 }).run(1);
+test.each(["createUs", "startUs"])("a call that times out (%s) may have succeeded, so the kubelet relists", (slow) => {
+  const node = new TestNode({ [slow]: 4_000_000 }, { runtimeRequestTimeoutUs: 3_000_000 }).run(1);
   const lists = node.noted("kubelet/runtime/relisted");
   started(node, "web");
   expect(node.noted("kubelet/runtime/call-timed-out")).toBe(1);
