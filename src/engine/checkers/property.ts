@@ -65,8 +65,8 @@ export interface Property<T extends MachineTypes> {
   /** For `verify`: an `eventually` property may become pending again and again, but must not stay so for ever. */
   readonly recurs?: boolean;
   /**
-   * Says that the monitor's `atEnd` checks an invariant, and is right even if the system has not converged. It then
-   * also runs after a liveness violation, and its own violation takes precedence. `dependsOn: "history"` implies this.
+   * Says that the monitor's `atEnd` checks an invariant that needs no convergence. It then also runs without a heal, or
+   * after a liveness violation, and its own violation takes precedence. `dependsOn: "history"` implies this.
    */
   readonly needsNoConvergence?: boolean;
   /**

@@ -27,6 +27,11 @@ interface Watched<T extends MachineTypes> {
   readonly monitor: Monitor<T>;
 }
 
+/** Whether the final check of a property is right even if the system has not converged. */
+function needsNoConvergence<T extends MachineTypes>({ property }: Watched<T>): boolean {
+  return property.needsNoConvergence === true || property.dependsOn === "history";
+}
+
 export class Monitors<T extends MachineTypes> {
   readonly clients: RunClients<T> | undefined;
   /** Whether the run tests a single component. */
@@ -126,20 +131,18 @@ export class Monitors<T extends MachineTypes> {
     this.#undecided ??= reason;
   }
 
-  /** Makes the final checks. Without a heal, only those of the history run, because others may rely on convergence. */
+  /** Makes the final checks. Without a heal, it makes only those that need no convergence. */
   checkAtEnd(): void {
-    for (const { property, monitor } of this.#all)
-      if (this.needsHeal || property.dependsOn === "history") monitor.atEnd?.();
+    for (const watched of this.#all) if (this.needsHeal || needsNoConvergence(watched)) watched.monitor.atEnd?.();
   }
 
   /** After a liveness violation, makes the final safety checks, and reports their violation instead if there is one. */
   preferSafetyViolation(): void {
     const liveness = this.#violation;
-    const isSafety = ({ property }: Watched<T>) => property.needsNoConvergence ?? property.dependsOn === "history";
     const failed = this.#all.find(({ property }) => property.id === liveness?.property);
-    if (liveness === null || failed?.property.kind !== "eventually" || isSafety(failed)) return;
+    if (liveness === null || failed?.property.kind !== "eventually" || needsNoConvergence(failed)) return;
     this.#violation = null;
-    for (const { monitor } of this.#all.filter(isSafety)) monitor.atEnd?.();
+    for (const { monitor } of this.#all.filter(needsNoConvergence)) monitor.atEnd?.();
     const safety = this.#violation as Violation | null;
     const alsoViolates = `${liveness.property}: ${liveness.explanation}`;
     this.#violation = safety === null ? liveness : { ...safety, evidence: { ...safety.evidence, alsoViolates } };
