@@ -40,3 +40,15 @@ test("holds while the pod that it wants near is only assumed", () => {
   expect(flushed(schedulerState([nodeOf("n1")], [lonely], { assumed: [friend], queue }), 300)).toBeNull();
   expect(flushed(schedulerState([nodeOf("n1")], [lonely, friend], { queue }), 300)).toContain("fits on n1");
 });
+
+test("holds if one assumed pod has caused a skew that a later assumed pod has removed", () => {
+  const labels = { app: "web" };
+  const spread = { topologyKey: "kubernetes.io/hostname", maxSkew: 1, whenUnsatisfiable: "DoNotSchedule" };
+  const topologySpreadConstraints = [{ ...spread, labelSelector: { matchLabels: labels } }];
+  const own = withMeta(pendingPod("a", { cpu: "1", spec: { topologySpreadConstraints } }), { labels });
+  const assumed = ["n1", "n2"].map((node) => withMeta(pendingPod(`on-${node}`, { node }), { labels }));
+  const nodes = [nodeOf("n1"), { ...nodeOf("n2"), spec: { unschedulable: true } }];
+  const { queue } = waiting("1");
+  expect(flushed(schedulerState(nodes, [own], { assumed, queue }), 300)).toBeNull();
+  expect(flushed(schedulerState(nodes, [own, ...assumed], { queue }), 300)).toContain("fits on n1");
+});

@@ -5,7 +5,7 @@ import type { ClusterProcess, ClusterProperty } from "../cluster/cluster-propert
 import { cachedObject } from "../cluster/informers.ts";
 import { uidOf } from "../cluster/objects.ts";
 import { knownAmong, writesOf } from "./decisions.ts";
-import { fitsOn, onNode, waitsForNode } from "./feasible.ts";
+import { fitsOn, type Known, onNode, waitsForNode } from "./feasible.ts";
 
 /**
  * Checks that a pod that waits as unschedulable fits on no node. If such a pod fits, the scheduler has missed an event
@@ -15,6 +15,7 @@ import { fitsOn, onNode, waitsForNode } from "./feasible.ts";
 export const waitingPodsFitNowhere: ClusterProperty = {
   id: "scheduler/waiting-pods-fit-nowhere",
   kind: "always",
+  needsNoConvergence: true,
   components: ["scheduler"],
   summary: "A pod that waits for a change fits on no node, by what its scheduler knows.",
   source:
@@ -70,14 +71,27 @@ function feasibleIn(state: SchedulerState, waited: (pod: QueuedPod) => boolean) 
     state.queue.nominator.byNode,
     writesOf(state, ""),
   );
-  // An assumed pod may be what another one waits for, but it is no event until the informer shows it on its node.
-  const confirmed = known.cluster.pods.filter((pod) => mapGet(state.cache.pods, uidOf(pod))?.assumed !== true);
-  const shown = { ...known, cluster: { ...known.cluster, pods: confirmed } };
+  const assumed = known.cluster.pods.filter((pod) => mapGet(state.cache.pods, uidOf(pod))?.assumed === true);
   for (const queued of waiting) {
     const pod = cachedObject(state, "pods", queued.key) as Pod | null;
     if (pod === null || pod.metadata.uid !== queued.uid || !waitsForNode(pod)) continue;
-    const node = known.cluster.nodes.find((one) => fitsOn(known, pod, one) && fitsOn(shown, pod, one));
+    const node = known.cluster.nodes.find((one) => viewsOf(known, assumed).every((view) => fitsOn(view, pod, one)));
     if (node !== undefined) return { queued, node: node.metadata.name };
   }
   return null;
+}
+
+/** The number of assumed pods whose subsets {@link viewsOf} tries. Each further one doubles the number of views. */
+const ASSUMED_MAX = 8;
+
+/**
+ * Yields the cluster with all assumed pods, and with each subset of them. An assumed pod may be what another one waits
+ * for, but it is no event until the informer shows it on its node. So the last attempt may have seen any subset.
+ */
+function* viewsOf(known: Known, assumed: readonly Pod[]): Generator<Known> {
+  yield known;
+  for (let subset = 1; subset < 2 ** Math.min(assumed.length, ASSUMED_MAX); subset++) {
+    const unseen = assumed.filter((_, i) => (subset & (1 << (i % ASSUMED_MAX))) !== 0);
+    yield { ...known, cluster: { ...known.cluster, pods: known.cluster.pods.filter((pod) => !unseen.includes(pod)) } };
+  }
 }
