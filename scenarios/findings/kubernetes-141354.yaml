@@ -6,7 +6,7 @@ evidence: reproduced
 reproducedOn: transcript
 severity: delay
 consequence: A pod that fits waits for the scheduler's periodic retry, for 314 s in the reproduction.
-preconditions: The pod requires affinity to its own labels, and cannot join the last such pod before that one leaves.
+preconditions: The pod requires affinity to its own labels, and cannot join the last such pod before that one leaves, or its node loses the topology label.
 suites: [scheduler, network, control-plane]
 properties: [scheduler/waiting-pods-fit-nowhere]
 scenario: scenarios/scheduler/last-pod-of-its-kind-goes.yaml
@@ -26,6 +26,12 @@ edits:
         {
           plugin: "InterPodAffinity",
           resource: "node",
-          actions: ["delete"],
-          hint: (pod) => isWanted(affinityTermsOf(pod).terms.requiredAffinity, pod),
+          actions: ["delete", "updateLabel"],
+          hint: (pod, old, node) => {
+            const { requiredAffinity } = affinityTermsOf(pod).terms;
+            // The pods of a node count only while the node exists and has the topology key.
+            const losesKey = ({ topologyKey }: AffinityTerm) =>
+              labelIn(old?.metadata.labels, topologyKey) !== undefined && labelIn(node?.metadata.labels, topologyKey) === undefined;
+            return isWanted(requiredAffinity, pod) && requiredAffinity.some(losesKey);
+          },
         },
