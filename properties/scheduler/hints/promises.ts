@@ -43,6 +43,7 @@ export function isPromised(plugin: string, pod: Pod, change: Change): boolean {
     case "scaledDownPod":
       return plugin === "NodeResourcesFit";
     case "waitingPod":
+      // nominated-pod-changes
       return uidOf(change.after) === uidOf(pod) && hasSameSpreadKeys(change.before, change.after);
     case "node":
       return isPromisedForNode(plugin, pod, change.before, change.after);

@@ -77,6 +77,14 @@ test.each(["deleted-job-with-a-set-selector", "pod-adopted-during-a-release"])(
   },
 );
 
+test.each([
+  ["kubernetes-141354", "scheduler/node-of-the-last-pod-loses-its-zone"],
+  ["nominated-pod-changes", "real/nominated-pod-is-dropped"],
+])("%s also explains %s with the real scheduler", { timeout: BUILD_MS }, async (id, name) => {
+  const { value } = await attributions("scheduler", id, 1, `scenarios/${name}.yaml`).next();
+  expect(value).toEqual({ kind: "known", findings: [id] });
+});
+
 test("the real scheduler chooses among equal volumes as the properties expect", { timeout: BUILD_MS }, async () => {
   const file = "scenarios/scheduler/volumes-of-the-same-size.yaml";
   expect(await attributions("scheduler", "", 12, file).next()).toEqual({ done: true });

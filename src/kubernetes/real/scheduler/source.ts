@@ -34,6 +34,7 @@ const MISSED_EVENTS = [
   "kubernetes-141354",
   "kubernetes-141953",
   "node-for-an-avoided-pod",
+  "nominated-pod-changes",
   "pods-of-a-deleted-node-in-the-way",
   "room-of-a-pod-bound-elsewhere",
   "spread-after-a-node-is-excluded",
@@ -136,6 +137,9 @@ export const SCHEDULER_SOURCE: RealSource = {
         "!constraint.Selector.Matches(podLabelSet) || isNeverCounted(updatedPod)",
       ),
     ],
+    "replacement-of-a-victim-is-deleted": ["skipAPICall := false", "if err := util.DeletePod("].map((text) =>
+      before("framework/preemption/executor", text, "if e.sparesReplacement(victim) { return nil }"),
+    ),
     "score-ignores-pod-level-requests": [
       replacing(
         "framework/plugins/noderesources/resource_allocation",

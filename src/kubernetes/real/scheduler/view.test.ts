@@ -4,7 +4,7 @@ import { nodesOf } from "../../../../models/scheduler/framework/snapshot.ts";
 import { SCHEDULER_DEFAULTS, scheduler } from "../../../../models/scheduler/scheduler.ts";
 import { SchedulerTurn } from "../../../../models/scheduler/turn.ts";
 import type { Loose } from "../../../../properties/cluster/testing.ts";
-import { cacheObject, follow, followAnswer, type SchedulerReport } from "./view.ts";
+import { cacheObject, follow, followAnswer, type SchedulerReport, withCurrentNominees } from "./view.ts";
 
 const podOf = (name: string, nodeName = ""): Loose => ({
   apiVersion: "v1",
@@ -50,7 +50,7 @@ test("a decision counts the pods that were assumed before its attempt began", ()
 });
 
 test("a rejection has its victims, and the nominations of the last report of the queue", () => {
-  const nominated = [{ key: "default/second", uid: "second", node: "n1" }];
+  const nominated = [{ key: "default/second", uid: "second", node: "n1", isDropped: false }];
   const { lastDecision } = turnAfter({ kind: "queue", waiting: [], nominated }, attempt(first), {
     kind: "rejected",
     message: "full",
@@ -60,6 +60,13 @@ test("a rejection has its victims, and the nominations of the last report of the
   }).state;
   expect(lastDecision).toMatchObject({ node: "", nominated: "n1", victims: [{ pod: running }] });
   expect(mapGet(lastDecision!.nominations, "n1")).toMatchObject([{ pod: second }]);
+});
+
+test("a nominated pod that the queue has dropped counts as an empty pod", () => {
+  const nominated = [{ key: "default/second", uid: "second", node: "n1", isDropped: true }];
+  const turn = turnAfter({ kind: "queue", waiting: [], nominated });
+  withCurrentNominees(turn);
+  expect(mapGet(turn.state.queue.nominator.byNode, "n1")).toMatchObject([{ pod: { spec: { containers: [] } } }]);
 });
 
 test("a reserved volume counts until its binding fails, unless it has been written", () => {

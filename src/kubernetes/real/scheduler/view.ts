@@ -40,13 +40,19 @@ interface WaitingPod extends PodName {
   readonly gate: string;
 }
 
+/** A nominated pod. If it terminates, the queue drops it instead of trying it, but keeps its nomination. */
+interface Nominee extends PodName {
+  readonly node: string;
+  readonly isDropped: boolean;
+}
+
 /** The reports that `go/scheduler/added/scheduler.go` sends. */
 export type SchedulerReport =
   /** The queue has changed. */
   | {
       readonly kind: "queue";
       readonly waiting: readonly WaitingPod[];
-      readonly nominated: readonly (PodName & { readonly node: string })[];
+      readonly nominated: readonly Nominee[];
     }
   /** The scheduler has taken a pod from its queue, and a snapshot of its cache. */
   | { readonly kind: "attempt"; readonly pod: Pod }
@@ -212,20 +218,29 @@ export function withCurrentNominees(turn: SchedulerTurn): void {
     uid,
     node,
     pod,
+    isDropped: pod.pod.spec === EMPTY_SPEC,
   }));
-  if (all.some(({ key, uid, pod }) => turn.pod(key, uid) !== pod.pod))
+  if (all.some(({ key, uid, pod, isDropped }) => !isDropped && turn.pod(key, uid) !== pod.pod))
     turn.state.queue = { ...queue, nominator: nominatorOf(turn, all) };
 }
 
-function nominatorOf(turn: SchedulerTurn, nominated: readonly (PodName & { readonly node: string })[]): Nominator {
+function nominatorOf(turn: SchedulerTurn, nominated: readonly Nominee[]): Nominator {
   let byPod = emptyOrderedMap<Nomination>();
   let byNode = emptyOrderedMap<readonly PodInfo[]>();
-  for (const { key, uid, node } of nominated) {
+  for (const { key, uid, node, isDropped } of nominated) {
     const current = turn.pod(key, uid);
     if (current === null) continue;
-    const pod = podInfoOf(current);
+    const pod = podInfoOf(isDropped ? emptied(current) : current);
     byPod = mapSet(byPod, uid, { node, pod });
     byNode = mapSet(byNode, node, [...(mapGet(byNode, node) ?? []), pod]);
   }
   return { byPod, byNode };
+}
+
+const EMPTY_SPEC: Pod["spec"] = Object.freeze({ containers: [] });
+
+/** The filters see only the name of a nominated pod that is not in the queue (scheduling_queue.go, nominatedPodToInfo). */
+function emptied({ apiVersion, kind, metadata }: Pod): Pod {
+  const { deletionTimestamp: _, ...identity } = metadata;
+  return { apiVersion, kind, metadata: { ...identity, labels: {} }, spec: EMPTY_SPEC };
 }
